@@ -9,7 +9,7 @@ const EXPIRY_WARNING_SECONDS = 14 * 86_400;
 /** The warning to show when each of these metrics is above zero. */
 const FAULTS = {
   quotas_exceeded: "A soft quota is exceeded.",
-  undo_shortened: "A large or older accident cannot be undone. Check undoBytesMax, undoMillis, the disks and the semantics version.",
+  undo_shortened: "A large or older accident cannot be undone. Check undoBytesMax, undoMillis and the disks.",
   journal_damaged: "This peer's journal is damaged.",
   store_damaged: "This peer's state file is damaged.",
   values_damaged: "This peer is repairing damaged values.",

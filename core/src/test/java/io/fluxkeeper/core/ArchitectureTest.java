@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The dependency rules of core: which packages may import which, and which APIs core must never use. */
@@ -140,6 +141,7 @@ class ArchitectureTest {
     @Test
     void packagesDependOnlyOnLowerLayers() {
         List<String> order = List.of(
+                "rules",
                 "memory",
                 "binary",
                 "value",
@@ -189,6 +191,30 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.fluxkeeper.core.past..", "io.fluxkeeper.core.timeline..")
+                .check(CORE);
+    }
+
+    /** Clients are served by one set of rules, so code that serves them has no reason to know another. */
+    @Test
+    void onlyExecutionAndStorageKnowTheRulesOfOlderVersions() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(Stream.of(
+                                "rules",
+                                "journal",
+                                "store",
+                                "tree",
+                                "session",
+                                "watch",
+                                "undo",
+                                "valuestore",
+                                "state",
+                                "backup")
+                        .map(name -> "io.fluxkeeper.core." + name)
+                        .toArray(String[]::new))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.fluxkeeper.core.rules")
                 .check(CORE);
     }
 

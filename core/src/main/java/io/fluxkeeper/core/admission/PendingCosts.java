@@ -7,7 +7,6 @@ final class PendingCosts {
     long treeBytes;
     long excessBytes;
     long ephemerals;
-    long replyBytes;
     long purgedCharacters;
 
     /**
@@ -23,7 +22,6 @@ final class PendingCosts {
         treeBytes += sign * cost.treeBytes();
         excessBytes += sign * cost.excessBytes();
         ephemerals += sign * cost.ephemerals();
-        replyBytes += sign * cost.replyBytes();
         purgedCharacters += (long) sign * cost.purgedCharacters();
         if (cost.perEphemeralChild() > 0) {
             withLongAcls += sign;

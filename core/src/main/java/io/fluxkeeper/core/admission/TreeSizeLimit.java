@@ -35,7 +35,7 @@ public final class TreeSizeLimit {
         } catch (MalformedBytesException refusedByExecution) {
             return null;
         }
-        TreeGrowth growth = new TreeGrowth(state.tree(), state.leavesValuesInJournal(), 0, 0).add(body.operations());
+        TreeGrowth growth = new TreeGrowth(state.tree(), 0, 0).add(body.operations());
         return TreeBudget.isAlwaysAllowed(growth, AccessRules.isSuper(body.identities()))
                 ? null
                 : message(state.treeBytes(), bytesMax);

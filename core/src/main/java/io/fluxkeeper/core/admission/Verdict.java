@@ -13,7 +13,6 @@ public sealed interface Verdict {
      * @param ephemerals the number of ephemeral znodes that the write creates
      * @param perEphemeralChild the extra heap that each ephemeral child would take under the longest ACL in this write;
      *     see {@link io.fluxkeeper.core.tree.TreeGrowth#perEphemeralChild}
-     * @param replyBytes the size of the recorded reply, if it is large and cannot be evicted; otherwise 0
      * @param fromReserve whether the write uses the reserve of a full tree
      * @param purgedCharacters see {@link PurgeBudget#costOf}
      */
@@ -22,14 +21,14 @@ public sealed interface Verdict {
             long excessBytes,
             long ephemerals,
             long perEphemeralChild,
-            long replyBytes,
+
             boolean fromReserve,
             int purgedCharacters)
             implements Verdict {
-        public static final Cost NONE = new Cost(0, 0, 0, 0, 0, false, 0);
+        public static final Cost NONE = new Cost(0, 0, 0, 0, false, 0);
 
         /** Marks a request that opens a session. Its fields equal those of {@link #NONE}, so compare it with ==. */
-        static final Cost NEW_SESSION = new Cost(0, 0, 0, 0, 0, false, 0);
+        static final Cost NEW_SESSION = new Cost(0, 0, 0, 0, false, 0);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.admission;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.admission.Verdict.Cost;
 import io.fluxkeeper.core.admission.Verdict.Rejection;
@@ -38,7 +37,7 @@ public final class WriteAdmission {
      * An upper bound for the cost of one setData, the most common write. Charging this constant avoids looking up the
      * znode and allocating an exact cost.
      */
-    private static final Cost ONE_SET = new Cost(BlobRef.LENGTH_MIN, 0, 0, 0, 0, false, 0);
+    private static final Cost ONE_SET = new Cost(BlobRef.LENGTH_MIN, 0, 0, 0, false, 0);
 
     private static final Rejection RETRY = new Rejection(
             ErrorCode.TOO_BUSY,
@@ -49,14 +48,12 @@ public final class WriteAdmission {
     private final PendingCosts pending = new PendingCosts();
     private final TreeBudget tree;
     private final SessionBudget sessions;
-    private final UnevictedReplies replies;
 
     /** @param treeBytesMax 0 for no limit */
     public WriteAdmission(Peer peer, long treeBytesMax, MemoryBudgets budgets) {
         this.peer = peer;
         this.tree = new TreeBudget(treeBytesMax, this::ephemeralsOf);
         this.sessions = new SessionBudget(budgets, treeBytesMax, peer::sessionsOf);
-        this.replies = new UnevictedReplies(budgets.unevictedReplies());
     }
 
     /**
@@ -82,20 +79,9 @@ public final class WriteAdmission {
     public Verdict write(
             long connection, List<Identity> identities, @Nullable WriteStamp stamp, List<Operation> operations) {
         StateMachine state = peer.state();
-        long replyBytes = 0;
-        if (stamp != null && state.semanticsVersion() < SemanticsVersion.REPLY_EVICTION) {
-            replyBytes = UnevictedReplies.estimate(operations);
-            Rejection rejection = checkReply(stamp, replyBytes);
-            if (rejection != null) {
-                return rejection;
-            }
-            replyBytes = UnevictedReplies.isSmall(replyBytes) ? 0 : replyBytes;
-        }
-        boolean valuesInJournal = state.leavesValuesInJournal();
-        if (replyBytes == 0
-                && operations.size() == 1
+        if (operations.size() == 1
                 && operations.get(0) instanceof Operation.SetData set
-                && TreeGrowth.dataBytes(set.target(), set.data(), valuesInJournal) <= ONE_SET.treeBytes()
+                && TreeGrowth.dataBytes(set.target(), set.data()) <= ONE_SET.treeBytes()
                 && tree.fits(
                         state.treeBytes() + sessions.loan(state),
                         2 * (pending.treeBytes + ONE_SET.treeBytes()),
@@ -107,31 +93,16 @@ public final class WriteAdmission {
                 && state.undo().horizonCharacters() + pending.purgedCharacters + purged > PurgeBudget.CHARACTERS_MAX) {
             return PurgeBudget.EXCEEDED;
         }
-        TreeGrowth growth = new TreeGrowth(state.tree(), valuesInJournal, pending.ephemerals, pending.perEphemeralChild)
-                .add(operations);
+        TreeGrowth growth = new TreeGrowth(state.tree(), pending.ephemerals, pending.perEphemeralChild).add(operations);
         Rejection overQuota = checkQuotas(state, growth);
         return overQuota != null
                 ? overQuota
-                : checkTree(new Writer(connection, identities), stamp != null, growth, replyBytes, purged);
-    }
-
-    /** Returns a rejection if there is no room to record a reply of this size; otherwise null. */
-    public @Nullable Rejection checkReply(WriteStamp stamp, long bytes) {
-        StateMachine state = peer.state();
-        if (state.semanticsVersion() >= SemanticsVersion.REPLY_EVICTION
-                || replies.admits(stamp, bytes, state.replyBytes() + pending.replyBytes)) {
-            return null;
-        }
-        if (!replies.admits(stamp, bytes, state.replyBytes())) {
-            peer.limitReached("replies", replies.rejection().message());
-        }
-        return replies.rejection();
+                : checkTree(new Writer(connection, identities), stamp != null, growth, purged);
     }
 
     private @Nullable Rejection checkQuotas(StateMachine state, TreeGrowth growth) {
         Quotas quotas = state.tree().quotas();
-        if (state.semanticsVersion() < SemanticsVersion.QUOTAS
-                || QuotaOverhead.exceeded(quotas, growth, pending.excessBytes) == null) {
+        if (QuotaOverhead.exceeded(quotas, growth, pending.excessBytes) == null) {
             return null;
         }
         Quotas.Quota quota = QuotaOverhead.exceeded(quotas, growth, 0);
@@ -145,7 +116,7 @@ public final class WriteAdmission {
         return new Rejection(ErrorCode.QUOTA_EXCEEDED, "", message);
     }
 
-    private Verdict checkTree(Writer writer, boolean inSession, TreeGrowth growth, long replyBytes, int purged) {
+    private Verdict checkTree(Writer writer, boolean inSession, TreeGrowth growth, int purged) {
         long loan = sessions.loan(peer.state());
         long treeBytes = peer.state().treeBytes() + loan;
         TreeBudget.Decision decision =
@@ -157,7 +128,6 @@ public final class WriteAdmission {
                         growth.excess(),
                         growth.ephemerals(),
                         growth.perEphemeralChild(),
-                        replyBytes,
                         decision == TreeBudget.Decision.ADMIT_FROM_RESERVE,
                         purged);
             case RETRY -> RETRY;

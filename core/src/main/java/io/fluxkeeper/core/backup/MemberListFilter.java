@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.backup;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.state.StateDigest;
 import io.fluxkeeper.core.state.StateMachine;
@@ -35,9 +34,7 @@ final class MemberListFilter implements BackupReader.ChunkConsumer {
      * @param state the state loaded from the backup
      */
     MemberListFilter(StateMachine state, BackupReader.ChunkConsumer next) {
-        this.list = state.semanticsVersion() >= SemanticsVersion.MEMBERS
-                ? state.tree().get(MemberList.PATH)
-                : null;
+        this.list = state.hasReservedPaths() ? state.tree().get(MemberList.PATH) : null;
         this.next = next;
     }
 

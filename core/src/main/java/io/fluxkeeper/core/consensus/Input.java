@@ -6,7 +6,6 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.membership.MembershipReport;
-import io.fluxkeeper.core.consensus.membership.MembershipState;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -70,17 +69,11 @@ public sealed interface Input {
      *
      * @param link the link's id, higher than that of any earlier link at this peer
      * @param supportedVersion the newest semantics version that the other peer supports
-     * @param sendsMembershipState whether the other peer supports {@link MembershipState}; early releases do not
      */
-    record LinkUp(PeerId peer, long link, int supportedVersion, boolean sendsMembershipState) implements Input {
-        /** Creates the input for a connection to a peer that reports no semantics version. */
+    record LinkUp(PeerId peer, long link, int supportedVersion) implements Input {
+        /** Creates the input for a link to a peer of this release. */
         public LinkUp(PeerId peer, long link) {
-            this(peer, link, SemanticsVersion.FOUNDING);
-        }
-
-        /** Creates the input for a connection to a peer that does not support {@link MembershipState}. */
-        public LinkUp(PeerId peer, long link, int supportedVersion) {
-            this(peer, link, supportedVersion, false);
+            this(peer, link, SemanticsVersion.known());
         }
 
         @Override

@@ -25,7 +25,6 @@ import io.fluxkeeper.core.consensus.membership.VoterTracker;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,9 +53,6 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     /** Whether this peer is part of an established quorum, as last reported to the other peers. */
     private boolean serves;
-
-    /** The connected peers that support {@link MembershipState}. */
-    private final TreeSet<PeerId> membershipStatePeers = new TreeSet<>();
 
     /**
      * The voting configuration last reported to the replica. The initial value is the configuration recovered from
@@ -206,12 +202,6 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         return up == null ? 0 : up.link();
     }
 
-    /** Whether the given peer is connected and supports that semantics version. */
-    public final boolean supports(PeerId peer, int semanticsVersion) {
-        Input.LinkUp up = links.get(peer);
-        return up != null && up.supportedVersion() >= semanticsVersion;
-    }
-
     /** Whether this peer and the voters that it is connected to are a quorum. Only such a peer can lead. */
     public final boolean reachesQuorum() {
         return voterTracker
@@ -230,16 +220,12 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         links.put(peer, up);
         duplicateIdGuard.linkedWith(peer);
         ensemble.foreign().linked(peer);
-        if (up.sendsMembershipState()) {
-            membershipStatePeers.add(peer);
-            sendMembershipState(peer);
-        }
+        sendMembershipState(peer);
         sendMembershipStatus(peer);
     }
 
     public final void linkDown(PeerId peer) {
         links.remove(peer);
-        membershipStatePeers.remove(peer);
         voterTracker.linkDown(peer);
     }
 
@@ -383,19 +369,14 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         send(peer, state, Effect.When.DURABLE);
     }
 
-    /** Sends this peer's current promise and configuration to all peers that support {@link MembershipState}. */
+    /** Sends this peer's current promise and configuration to all connected peers. */
     final void broadcastMembershipState() {
-        membershipStatePeers.forEach(this::sendMembershipState);
+        linked().forEach(this::sendMembershipState);
     }
 
-    /** See {@link VoterTracker#sharesGeneration}; true for a peer that sends no configuration. */
+    /** See {@link VoterTracker#sharesGeneration}. */
     public final @Nullable Boolean sharesGeneration(PeerId other) {
-        return membershipStatePeers.contains(other) ? voterTracker.sharesGeneration(other) : Boolean.TRUE;
-    }
-
-    /** Whether every connected peer supports {@link MembershipState}, which membership changes require. */
-    public final boolean allSupportMembershipChange() {
-        return membershipStatePeers.containsAll(linked());
+        return voterTracker.sharesGeneration(other);
     }
 
     final void onMembershipState(PeerId from, MembershipState state) {

@@ -2,11 +2,11 @@ package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.rules.Rule;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -133,7 +133,7 @@ public final class FileJournal implements Journal {
      * first fsyncs the sync marker, whose new format makes an older release reject the directory.
      */
     private void renameFilesOnce() throws IOException {
-        if (format >= SemanticsVersion.DATA_SUFFIX && !blobs.suffix().equals(DataFileNames.SUFFIX)) {
+        if (Rule.DATA_SUFFIX.holdsAt(format) && !blobs.suffix().equals(DataFileNames.SUFFIX)) {
             syncMarker.force();
             writer.close(); // all its batches are durable
             blobs.migrateFileSuffix();
@@ -356,7 +356,7 @@ public final class FileJournal implements Journal {
     }
 
     private void retire(String segment) throws IOException {
-        if (format >= SemanticsVersion.VALUES_IN_JOURNAL) {
+        if (Rule.VALUES_IN_JOURNAL.holdsAt(format)) {
             blobs.enableRetention();
         }
         blobs.retire(segment);

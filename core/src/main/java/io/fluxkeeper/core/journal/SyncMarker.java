@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.rules.Rule;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -155,7 +155,7 @@ final class SyncMarker implements AutoCloseable {
      * @param journalFormat the semantics version that the journal needs
      */
     synchronized void write(long lastBatch, HardState state, Zxid highest, int journalFormat) throws IOException {
-        boolean extended = journalFormat >= SemanticsVersion.DATA_SUFFIX;
+        boolean extended = Rule.DATA_SUFFIX.holdsAt(journalFormat);
         throwFailure();
         sequence++;
         encoded.clear();

@@ -187,14 +187,6 @@ public record MemoryBudgets(long heap) {
         return Math.max(0, Math.min(treeBytesMax / 2, treeBytesMax - treeBytes));
     }
 
-    /**
-     * The budget for the replies that are recorded for retried writes. It applies only while the ensemble runs a
-     * semantics version that cannot evict recorded replies.
-     */
-    public long unevictedReplies() {
-        return Math.max(RECORDED_REPLIES, heap / 64);
-    }
-
     /** The budget for watches and {@code observe} streams, shared by all ports. */
     public long watches() {
         return Math.max(32 * MIB, heap / 8);

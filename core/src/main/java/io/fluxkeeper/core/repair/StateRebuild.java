@@ -1,7 +1,5 @@
 package io.fluxkeeper.core.repair;
 
-import io.fluxkeeper.core.SemanticsVersion;
-import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.state.StateDigest;
 import io.fluxkeeper.core.store.RowPage;
 import io.fluxkeeper.core.store.StateMeta;
@@ -68,9 +66,7 @@ final class StateRebuild {
         };
         List<RowPage.Range> gaps = new ArrayList<>();
         for (StateTable table : StateTable.STORED) {
-            if (table == StateTable.UNDO && !mayHaveUndoLog()) {
-                continue;
-            }
+
             gaps.addAll(base.read(new RowPage.Range(table, "", meta.endOf(table)), others, sink));
         }
         Choice choices = choose(gaps).get(meta.digest() - written.value());
@@ -78,18 +74,6 @@ final class StateRebuild {
             StateCopy.merge(choice.order(), choice.gap(), sink);
         }
         return written.value() == meta.digest();
-    }
-
-    /** Whether any copy has a semantics version with an undo log. If none has, a peer may be too old to know that table. */
-    private boolean mayHaveUndoLog() throws IOException {
-        String key = SemanticsVersion.SETTING;
-        RowPage.Range setting = new RowPage.Range(StateTable.SETTINGS, key, key + '\0');
-        List<byte[]> versions = new ArrayList<>();
-        base.read(setting, others, rows -> versions.addAll(rows.values()));
-        for (StateCopy copy : others) {
-            copy.read(setting, List.of(), rows -> versions.addAll(rows.values()));
-        }
-        return versions.stream().anyMatch(row -> new BinaryReader(row).readLong() >= SemanticsVersion.UNDO);
     }
 
     /**

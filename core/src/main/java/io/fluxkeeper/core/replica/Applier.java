@@ -13,6 +13,7 @@ import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.replica.recipe.RecipeStreams;
 import io.fluxkeeper.core.replica.sequencer.LeaderSequencer;
+import io.fluxkeeper.core.replica.sequencer.VersionRaiser;
 import io.fluxkeeper.core.replica.session.SessionProcessor;
 import io.fluxkeeper.core.replica.write.WriteProcessor;
 import io.fluxkeeper.core.state.Applied;
@@ -38,6 +39,7 @@ final class Applier {
 
     private final ReplicaContext context;
     private final LeaderSequencer sequencer;
+    private final VersionRaiser raiser;
     private final WriteProcessor writes;
     private final ReadProcessor reads;
     private final SessionProcessor sessions;
@@ -65,6 +67,7 @@ final class Applier {
     Applier(
             ReplicaContext context,
             LeaderSequencer sequencer,
+            VersionRaiser raiser,
             WriteProcessor writes,
             ReadProcessor reads,
             SessionProcessor sessions,
@@ -76,6 +79,7 @@ final class Applier {
             Checkpointer checkpointer) {
         this.context = context;
         this.sequencer = sequencer;
+        this.raiser = raiser;
         this.writes = writes;
         this.reads = reads;
         this.sessions = sessions;
@@ -197,6 +201,7 @@ final class Applier {
         sessions.executed(applied);
         writes.executed(applied);
         context.quotas.executed(applied);
+        raiser.executed(entry.zxid(), applied);
         if (applied.ended() != null) {
             reads.executed(applied.ended());
         }

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
@@ -41,7 +40,7 @@ final class Checkpointer {
      * rows.
      *
      * <p>Null while early flushes are disabled. They start only after the current state has had one regular flush. They
-     * also require {@link SemanticsVersion#BLOCKS_AHEAD}, because older releases treat early blocks as corruption.
+     * also wait for the raise of an old state, whose format may have no early blocks.
      */
     private @Nullable StateMeta flushedMeta;
 
@@ -107,9 +106,7 @@ final class Checkpointer {
             return;
         }
         flushedZxid = state.applied();
-        flushedMeta = state.semanticsVersion() >= SemanticsVersion.BLOCKS_AHEAD
-                ? new StateMeta(flushedZxid, chain, state.digest())
-                : null;
+        flushedMeta = state.isServable() ? new StateMeta(flushedZxid, chain, state.digest()) : null;
         int rowsMax = Math.min(state.checkpointRowsMax(), trickles() ? 2 * bounds.fewRows() : Integer.MAX_VALUE);
         fewDueTick = tickIn(FLUSH_MILLIS);
         manyDueTick = tickIn(WAIT_MILLIS);

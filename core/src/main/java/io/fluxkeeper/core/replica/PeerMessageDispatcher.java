@@ -72,7 +72,7 @@ final class PeerMessageDispatcher implements ReplicaMessage.Handler {
 
     @Override
     public void onReadIndexRequest(PeerId from, long link, ReadIndexRequest message) {
-        if (isForThisLeader(message)) {
+        if (context.leadsEpoch(message.epoch())) { // a follower asks only once in a term
             reads.onReadIndexRequest(from, link, message);
         }
     }

@@ -52,6 +52,7 @@ import io.fluxkeeper.core.replica.recipe.RecipeStreams;
 import io.fluxkeeper.core.replica.request.RequestKinds;
 import io.fluxkeeper.core.replica.sequencer.FeatureVersionGate;
 import io.fluxkeeper.core.replica.sequencer.LeaderSequencer;
+import io.fluxkeeper.core.replica.sequencer.VersionRaiser;
 import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.replica.session.SessionProcessor;
 import io.fluxkeeper.core.replica.session.StallEvictor;
@@ -163,7 +164,7 @@ public final class Replica {
                 new LeaderSequencer(broadcast, new TreeSizeLimit(config.bounds().treeBytesMax()), versions);
         ForwardedWriteProcessor forwards = new ForwardedWriteProcessor(context, sequencer);
         members = new MembershipProcessor(context, effect -> effects.add(effect));
-        writes = new WriteProcessor(context, attachments, sequencer, versions, members::addressConflict);
+        writes = new WriteProcessor(context, attachments, sequencer, members::addressConflict);
         values = new BlobLoader(context, effect -> effects.add(effect));
         repair = new BlobRepair(context, effect -> effects.add(effect));
         responseBudget = new ResponseBudget(context, values);
@@ -205,11 +206,23 @@ public final class Replica {
         });
         digests = new ConsistencyChecker(context, effect -> effects.add(effect));
         checkpointer = new Checkpointer(context);
+        VersionRaiser raiser = new VersionRaiser(context, sequencer, versions);
         applier = new Applier(
-                context, sequencer, writes, reads, sessions, watches, recipes, fifo, digests, values, checkpointer);
+                context,
+                sequencer,
+                raiser,
+                writes,
+                reads,
+                sessions,
+                watches,
+                recipes,
+                fifo,
+                digests,
+                values,
+                checkpointer);
         evictor = new StallEvictor(context, attachments, watches);
         SpaceReclaimer reclaimer = new SpaceReclaimer(context, sequencer);
-        UndoTrimmer trimmer = new UndoTrimmer(context, reclaimer, versions);
+        UndoTrimmer trimmer = new UndoTrimmer(context, reclaimer);
         undoBudget = new UndoDiskBudget(context, trimmer, () -> {
             checkpointer.flushAll(effects);
             effects.add(new ReplicaEffect.RecoverSpace());
@@ -218,6 +231,7 @@ public final class Replica {
         rewrites = new RewriteProcessor(context, checkpointer, reclaimer, gate::hasLinks, () -> effects);
         erasure = new ErasureProcessor(context, checkpointer, gate, () -> effects);
         processors = List.of(
+                raiser,
                 values,
                 repair,
                 sessions,
@@ -263,6 +277,9 @@ public final class Replica {
     public void endOfBatch(List<ReplicaEffect> effects) {
         this.effects = effects;
         applier.executeDue(effects);
+        if (!context.status.serving() && context.consensusStatus.serving() && context.state.isServable()) {
+            statusChanged(context.consensusStatus); // the raise of the version has been applied
+        }
         processors.forEach(ReplicaProcessor::endOfBatch);
         context.broadcast.handle(new Input.EndOfBatch(), context.effects);
         reads.applied();
@@ -511,7 +528,6 @@ public final class Replica {
             boolean diskFull = undoBudget.isShort() || context.isLeading() && !context.broadcast.hasDiskSpace();
             undoReach = UndoReach.of(context.state.undo(), context.state.tree(), diskFull, context.nowMillis);
         }
-        versions.tick(sequencer);
     }
 
     private void updateDiskLevel() {
@@ -599,7 +615,7 @@ public final class Replica {
     }
 
     private void statusChanged(Effect.Status next) {
-        Effect.Status before = context.status;
+        Effect.Status before = context.consensusStatus;
         boolean sameTerm = before.serving()
                 && next.serving()
                 && before.role() == next.role()
@@ -608,23 +624,21 @@ public final class Replica {
         if (!sameTerm) {
             applier.executeSlice(effects); // apply committed writes now, so that they do not fail with "leader lost"
         }
-        context.status = next;
-        effects.add(new ReplicaEffect.StatusChanged(next));
-        if (sameTerm) {
-            return;
-        }
-        if (before.serving()) {
+        boolean served = context.status.serving();
+        context.setStatus(next, versions.adviceOnRaise(next.leader()));
+        effects.add(new ReplicaEffect.StatusChanged(context.status));
+        if (!sameTerm && before.serving()) {
             sequencer.close();
             processors.forEach(ReplicaProcessor::leaderLost);
+        }
+        if (!sameTerm && served) {
             context.notServingSinceTick = context.tick;
         }
-        if (next.serving()) {
+        if (!sameTerm && context.leadsEpoch(next.epoch())) {
+            sequencer.established(context.broadcast.lastLogged());
+        }
+        if (context.status.serving() && !(sameTerm && served)) {
             context.everServed = true;
-            if (context.isLeading()) {
-                sequencer.established(context.broadcast.lastLogged());
-                versions.leading(context.broadcast.lastLogged());
-                versions.tick(sequencer); // raise a new ensemble's semantics version before any session opens
-            }
             processors.forEach(ReplicaProcessor::leaderFound);
         }
     }

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.repair.RewriteProgress;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
@@ -126,7 +125,7 @@ final class RewriteProcessor implements ReplicaProcessor {
         boolean due =
                 linked.getAsBoolean() ? ++fetchTicks >= context.ticksOf(PLACEHOLDER_WAIT_MILLIS) : afterRewrite != null;
         boolean stopsSoon = afterRewrite != null && fetchTicks >= context.ticksOf(STOPPING_WAIT_MILLIS);
-        if ((due || stopsSoon) && context.state.semanticsVersion() >= SemanticsVersion.BLOCK_PLACEHOLDERS) {
+        if ((due || stopsSoon) && context.state.allowsPlaceholders()) {
             checkpointer.flushAll(effects.get());
             effects.get().add(new ReplicaEffect.RewriteRows(context.state.markLost(missingBlocks)));
             missingBlocks = List.of();

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.session;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.znode.Users;
 import java.util.Map;
 import java.util.SortedMap;
@@ -88,7 +89,7 @@ public record EnsembleSettings(
         return added.getOrDefault(SettingDefinition.CONTAINER_CHECK_MILLIS, 0L);
     }
 
-    /** The limit on the recorded replies of all sessions; unlimited before {@link SemanticsVersion#REPLY_EVICTION}. */
+    /** The limit on the recorded replies of all sessions; unlimited before {@link Rule#REPLY_EVICTION}. */
     public long replyBytesTotalMax() {
         return added.getOrDefault(SettingDefinition.REPLY_BYTES_TOTAL_MAX, Long.MAX_VALUE);
     }
@@ -172,8 +173,8 @@ public record EnsembleSettings(
         for (SettingDefinition setting : SettingDefinition.of((int) Math.min(version, Integer.MAX_VALUE))) {
             rows.putIfAbsent(setting.name(), setting.initial());
         }
-        boolean followsTree = version >= SemanticsVersion.RESTORE_POINTS;
-        if (followsTree && semanticsVersion < SemanticsVersion.RESTORE_POINTS) {
+        boolean followsTree = Rule.RESTORE_POINTS.holdsAt(version);
+        if (followsTree && !Rule.RESTORE_POINTS.holdsAt(semanticsVersion)) {
             rows.replace(SettingDefinition.UNDO_BYTES_MAX, SettingDefinition.UNDO_BYTES_INITIAL, 0L);
         }
         // A general bound also applies to ZooKeeper clients, unless the same change names theirs.

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.session;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.rules.Rule;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,16 +38,16 @@ public record SettingDefinition(String name, int since, long initial, long min, 
     /** The limit on the undo log's records and on the blobs that they keep on disk. */
     public static final String UNDO_BYTES_MAX = "undoBytesMax";
 
-    /** {@link SemanticsVersion#RESTORE_POINTS} replaces this value by 0, which lets the room follow the tree's size. */
+    /** {@link Rule#RESTORE_POINTS} replaces this value by 0, which lets the room follow the tree's size. */
     static final long UNDO_BYTES_INITIAL = 128 << 20;
 
     /** The minimum session timeout of ZooKeeper clients. Its initial value is ZooKeeper's default. */
     static final SettingDefinition ZOOKEEPER_TIMEOUT_MIN = new SettingDefinition(
-            "zooKeeperTimeoutMillisMin", SemanticsVersion.ZOOKEEPER_TIMEOUTS, 4_000, 100, HOUR_MILLIS);
+            "zooKeeperTimeoutMillisMin", Rule.ZOOKEEPER_TIMEOUTS.since(), 4_000, 100, HOUR_MILLIS);
 
     /** The maximum session timeout of ZooKeeper clients. Its initial value is ZooKeeper's default. */
     static final SettingDefinition ZOOKEEPER_TIMEOUT_MAX = new SettingDefinition(
-            "zooKeeperTimeoutMillisMax", SemanticsVersion.ZOOKEEPER_TIMEOUTS, 40_000, 1_000, 24 * HOUR_MILLIS);
+            "zooKeeperTimeoutMillisMax", Rule.ZOOKEEPER_TIMEOUTS.since(), 40_000, 1_000, 24 * HOUR_MILLIS);
 
     /** All settings that this release supports, by name. */
     private static final Map<String, SettingDefinition> ALL = byName(List.of(
@@ -58,14 +59,14 @@ public record SettingDefinition(String name, int since, long initial, long min, 
             new SettingDefinition("sessionsMax", FIRST, 100_000, 1, 1_000_000),
             fixed("windowWritesMax", FIRST, 1_024),
             fixed("replyTableBytesMax", FIRST, 4 << 20),
-            new SettingDefinition(CONTAINER_CHECK_MILLIS, SemanticsVersion.CONTAINERS, 60_000, 100, 24 * HOUR_MILLIS),
+            new SettingDefinition(CONTAINER_CHECK_MILLIS, Rule.CONTAINERS.since(), 60_000, 100, 24 * HOUR_MILLIS),
             new SettingDefinition("ephemeralsMax", FIRST, 10_000, 0, 100_000),
-            new SettingDefinition(ENFORCE_ACLS, SemanticsVersion.ACCESS_CONTROL, 0, 0, 1),
-            new SettingDefinition(ZOOKEEPER_EXISTS_ACL, SemanticsVersion.ZOOKEEPER_EXISTS_ACL, 1, 0, 1),
+            new SettingDefinition(ENFORCE_ACLS, Rule.ACCESS_CONTROL.since(), 0, 0, 1),
+            new SettingDefinition(ZOOKEEPER_EXISTS_ACL, Rule.ZOOKEEPER_EXISTS_ACL.since(), 1, 0, 1),
             fixed("endedSessionsMax", FIRST, 64),
-            new SettingDefinition(REPLY_BYTES_TOTAL_MAX, SemanticsVersion.REPLY_EVICTION, 8 << 20, 1 << 20, 1 << 30),
-            new SettingDefinition(UNDO_MILLIS, SemanticsVersion.UNDO, 7 * 24 * HOUR_MILLIS, 0, 366 * 24 * HOUR_MILLIS),
-            new SettingDefinition(UNDO_BYTES_MAX, SemanticsVersion.UNDO, UNDO_BYTES_INITIAL, 64 << 10, 16L << 30),
+            new SettingDefinition(REPLY_BYTES_TOTAL_MAX, Rule.REPLY_EVICTION.since(), 8 << 20, 1 << 20, 1 << 30),
+            new SettingDefinition(UNDO_MILLIS, Rule.UNDO.since(), 7 * 24 * HOUR_MILLIS, 0, 366 * 24 * HOUR_MILLIS),
+            new SettingDefinition(UNDO_BYTES_MAX, Rule.UNDO.since(), UNDO_BYTES_INITIAL, 64 << 10, 16L << 30),
             fixed("changeLogCountMax", FIRST, 500_000),
             fixed("changeLogBytesMax", FIRST, 128 << 20)));
 

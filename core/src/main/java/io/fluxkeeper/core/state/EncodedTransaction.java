@@ -35,9 +35,9 @@ public final class EncodedTransaction {
         return bytes.length;
     }
 
-    /** Whether the transaction needs more than the initial semantics version; see {@link TransactionCodec#isNew}. */
-    public boolean isNew() {
-        return TransactionCodec.isNew(bytes);
+    /** See {@link TransactionCodec#isClientRequest}. */
+    public boolean isClientRequest() {
+        return TransactionCodec.isClientRequest(bytes);
     }
 
     /** See {@link TransactionCodec#decode}. */

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.state;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -9,6 +8,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.ServerReply.WriteReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.session.LiveSession;
 import io.fluxkeeper.core.session.Session;
@@ -149,7 +149,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             undo.purge(purged);
             log.restart(zxid, entry, changes, rows::hashOfAppended, rows);
         } else if (!changes.isEmpty()) {
-            boolean includeHistory = sessions.settings().semanticsVersion() >= SemanticsVersion.HISTORY_IN_CHANGES;
+            boolean includeHistory = follows(Rule.HISTORY_IN_CHANGES);
             log.append(zxid, includeHistory ? entry : null, changes, rows::hashOfAppended, rows);
         }
         if (outcome.recordUnder != null && outcome.reply instanceof WriteReply reply) {
@@ -253,12 +253,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
                 : new Outcome(new ServerReply.MultiDone(zxid, plan.results()), plan, null, null, null, null, null);
     }
 
-    private boolean hasRecipes() {
-        return sessions.settings().semanticsVersion() >= SemanticsVersion.RECIPES;
-    }
-
-    private boolean inheritsAcls() {
-        return sessions.settings().semanticsVersion() >= SemanticsVersion.INHERITED_ACLS;
+    private boolean follows(Rule rule) {
+        return rule.holdsAt(sessions.settings().semanticsVersion());
     }
 
     private TreePlan planOf(@Nullable WriteStamp stamp) {
@@ -268,18 +264,18 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private TreePlan planFor(SessionId session) {
         TreePlan plan = tree.plan(zxid, timeMillis, session, sessions.settings().ephemeralsMax())
                 .withBlobs(values)
-                .withQueueProgress(sessions.settings().semanticsVersion() >= SemanticsVersion.QUEUE_PROGRESS)
+                .withQueueProgress(follows(Rule.QUEUE_PROGRESS))
                 .boundingDeletedData(undo.isEnabled())
-                .pruningLocks(hasRecipes())
-                .inheritingAcls(inheritsAcls());
-        return sessions.settings().semanticsVersion() >= SemanticsVersion.QUOTAS ? plan.withinQuotas() : plan;
+                .pruningLocks(follows(Rule.RECIPES))
+                .inheritingAcls(follows(Rule.INHERITED_ACLS));
+        return follows(Rule.QUOTAS) ? plan.withinQuotas() : plan;
     }
 
     private WriteAuthorizer authorizerFor(List<Identity> writer) {
         return new WriteAuthorizer(
                 tree.hasAcls() ? EffectiveIdentities.of(writer, tree) : writer,
                 sessions.enforcesAcls(),
-                sessions.settings().semanticsVersion() >= SemanticsVersion.ACCESS_CONTROL);
+                follows(Rule.ACCESS_CONTROL));
     }
 
     private WriteReply replyOf(Write write, List<OperationResult> results) {
@@ -354,8 +350,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
 
     private Outcome ended(SessionId session, @Nullable WriteStamp recordUnder) {
         TreePlan plan = tree.plan(zxid, timeMillis, session, 0)
-                .pruningLocks(hasRecipes())
-                .inheritingAcls(inheritsAcls());
+                .pruningLocks(follows(Rule.RECIPES))
+                .inheritingAcls(follows(Rule.INHERITED_ACLS));
         plan.deleteEphemerals();
         return new Outcome(new ServerReply.SessionClosed(zxid), plan, recordUnder, null, session, null, null);
     }

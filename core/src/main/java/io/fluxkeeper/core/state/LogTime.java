@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.state;
 
-import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.rules.Rule;
 
 /**
  * Computes transaction timestamps from the leader's clock. If the clock is slightly behind the last timestamp, that
@@ -20,11 +20,11 @@ public final class LogTime {
      *
      * @param last the timestamp of the previous transaction
      * @param clock the leader's clock
-     * @param semanticsVersion the current version; before {@link SemanticsVersion#TIME_FOLLOWS_CLOCK}, timestamps never
+     * @param semanticsVersion the current version; before {@link Rule#TIME_FOLLOWS_CLOCK}, timestamps never
      *     decrease
      */
     public static long next(long last, long clock, int semanticsVersion) {
-        boolean wasAhead = semanticsVersion >= SemanticsVersion.TIME_FOLLOWS_CLOCK && last - clock > BEHIND_MILLIS_MAX;
+        boolean wasAhead = Rule.TIME_FOLLOWS_CLOCK.holdsAt(semanticsVersion) && last - clock > BEHIND_MILLIS_MAX;
         return wasAhead ? clock : Math.max(last, clock);
     }
 }

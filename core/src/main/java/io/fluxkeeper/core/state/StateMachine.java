@@ -14,6 +14,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.ServerReply.WriteReply;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.session.LiveSession;
 import io.fluxkeeper.core.session.Session;
@@ -184,7 +185,26 @@ public final class StateMachine {
 
     /** Whether newly written large values are kept in the journal as blobs. */
     public boolean leavesValuesInJournal() {
-        return semanticsVersion() >= SemanticsVersion.VALUES_IN_JOURNAL;
+        return follows(Rule.VALUES_IN_JOURNAL);
+    }
+
+    /** Whether a placeholder may stand in for a lost block. */
+    public boolean allowsPlaceholders() {
+        return follows(Rule.BLOCK_PLACEHOLDERS);
+    }
+
+    boolean follows(Rule rule) {
+        return rule.holdsAt(semanticsVersion());
+    }
+
+    /** Whether clients may be served from this state; see {@link SemanticsVersion#OLDEST_SERVED}. */
+    public boolean isServable() {
+        return semanticsVersion() >= SemanticsVersion.OLDEST_SERVED;
+    }
+
+    /** Whether the znodes of the users and of the member list are the service's. In an older state, they are a client's. */
+    public boolean hasReservedPaths() {
+        return follows(Rule.RESERVED_PATHS);
     }
 
     private void requireKnown(Transaction transaction) {
@@ -281,18 +301,14 @@ public final class StateMachine {
         return sessions.enforcesAcls();
     }
 
-    /** The number of paths that exceed their soft quota; 0 if the semantics version does not support quotas. */
+    /** The number of paths that exceed their soft quota. */
     public int quotasExceeded() {
-        return enforcesQuotas() ? tree.quotas().exceededCount() : 0;
-    }
-
-    private boolean enforcesQuotas() {
-        return semanticsVersion() >= SemanticsVersion.QUOTAS;
+        return tree.quotas().exceededCount();
     }
 
     /** Whether any user account exists. If so, only operators may perform administrative actions. */
     public boolean hasUsers() {
-        Znode users = semanticsVersion() < SemanticsVersion.USERS ? null : tree.get(Users.PATH);
+        Znode users = hasReservedPaths() ? tree.get(Users.PATH) : null;
         return users != null && users.numChildren() > 0;
     }
 
@@ -302,7 +318,6 @@ public final class StateMachine {
      */
     public @Nullable ServerReply checkRead(ZnodePath path, int permission, List<Identity> identities) {
         if (Users.isWithin(path.value())
-                && semanticsVersion() >= SemanticsVersion.USERS
                 && !AccessRules.isSuper(identities)) { // do not even reveal whether the user exists
             return Refused.at(applied, ErrorCode.NO_AUTH, path.value(), "only operators may read " + Users.PATH);
         }
@@ -713,8 +728,9 @@ public final class StateMachine {
     /** The znode as clients see it, with quota usage computed on the fly; null if it does not exist. */
     private @Nullable Znode visibleZnode(ZnodePath path) {
         Znode znode = tree.get(path.value());
-        String used =
-                znode == null || tree.quotas().isEmpty() || !enforcesQuotas() ? null : QuotaPaths.usedIn(path.value());
+        String used = znode == null || tree.quotas().isEmpty() || !follows(Rule.QUOTAS)
+                ? null
+                : QuotaPaths.usedIn(path.value());
         Quotas.Quota quota = used == null ? null : tree.quotas().of(used);
         return znode == null || quota == null
                 ? znode

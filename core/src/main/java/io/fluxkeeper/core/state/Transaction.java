@@ -8,6 +8,7 @@ import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.tree.RecipeGrowth;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -117,8 +118,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
          * znodes, the write creates persistent znodes instead.
          */
         public Write knownTo(int semanticsVersion) {
-            if (semanticsVersion >= SemanticsVersion.CONTAINERS
-                    || operations.stream().noneMatch(Write::isContainer)) {
+            if (Rule.CONTAINERS.holdsAt(semanticsVersion) || operations.stream().noneMatch(Write::isContainer)) {
                 return this;
             }
             List<Operation> known =
@@ -143,8 +143,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * A conditional write that atomically applies one of two lists of operations. Requires {@link
-     * SemanticsVersion#CONDITIONS}.
+     * A conditional write that atomically applies one of two lists of operations.
      *
      * @param when the conditions, evaluated before any operation runs. If all are true, {@code then} is applied; if
      *     not, {@code otherwise} is applied
@@ -170,7 +169,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
 
     /**
      * Claims a queue's next due elements for a consumer. The consumer's peer submits it when the consumer has demand.
-     * It needs no cxid, because the claims that it made can be read from the tree. Requires {@link SemanticsVersion#RECIPES}.
+     * It needs no cxid, because the claims that it made can be read from the tree.
      *
      * @param generation the session's generation; the transaction has no effect if the session has moved since
      * @param consumer the consumer's token
@@ -214,7 +213,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     /**
      * Attaches an existing session to a connection.
      *
-     * @param passwordHash the hash of the client's password. From {@link SemanticsVersion#USERS} on, one more hash
+     * @param passwordHash the hash of the client's password. One more hash
      *     follows for each of the client's authenticated users and certificates
      */
     public record AttachSession(SessionId session, byte[] passwordHash) implements Body {
@@ -241,7 +240,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
 
     /**
      * Deletes a container whose last child was removed. Proposed by the leader. Has no effect if a child was created or
-     * the container was recreated in the meantime. Requires {@link SemanticsVersion#CONTAINERS}.
+     * the container was recreated in the meantime.
      *
      * @param pzxid the container's pzxid when the leader checked it
      */
@@ -254,7 +253,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
 
     /**
      * Deletes a znode whose TTL has expired. Proposed by the leader. Has no effect if the znode has children or its
-     * data was written in the meantime. Requires {@link SemanticsVersion#TTL}.
+     * data was written in the meantime.
      *
      * @param atMillis the expiry time that the leader saw
      */
@@ -266,8 +265,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * Proposed by the leader when disks are full: drops all but the newest changes from the change log. Requires
-     * {@link SemanticsVersion#CHANGE_LOG_TRUNCATION}.
+     * Proposed by the leader when disks are full: drops all but the newest changes from the change log.
      */
     public record TruncateChangeLog() implements Body {
         @Override
@@ -276,7 +274,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         }
     }
 
-    /** Proposed by the leader when a disk cannot afford even the undo records that are in no block: drops most of the undo log. Requires {@link SemanticsVersion#UNDO}. */
+    /** Proposed by the leader when a disk cannot afford even the undo records that are in no block: drops most of the undo log. */
     public record ShrinkUndoLog() implements Body {
         @Override
         public <R> R handledBy(Handler<R> handler) {
@@ -285,7 +283,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * Proposed by the leader to erase purged records, or to drop a block that a disk cannot afford or of which no peer has an intact copy. Requires {@link SemanticsVersion#UNDO}.
+     * Proposed by the leader to erase purged records, or to drop a block that a disk cannot afford or of which no peer has an intact copy.
      *
      * @param kept the block's row without the purged records; null to drop the block
      */
@@ -316,11 +314,11 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
 
         /**
          * The semantics version that a peer must support to apply this transaction: the version that the transaction
-         * sets, but at least {@link SemanticsVersion#CHANGEABLE_SETTINGS}.
+         * sets, but at least {@link Rule#CHANGEABLE_SETTINGS}.
          */
         public int semanticsVersion() {
-            long version = changes.getOrDefault(SemanticsVersion.SETTING, (long) SemanticsVersion.CHANGEABLE_SETTINGS);
-            return (int) Math.min(Integer.MAX_VALUE, Math.max(SemanticsVersion.CHANGEABLE_SETTINGS, version));
+            long version = changes.getOrDefault(SemanticsVersion.SETTING, (long) Rule.CHANGEABLE_SETTINGS.since());
+            return (int) Math.min(Integer.MAX_VALUE, Math.max(Rule.CHANGEABLE_SETTINGS.since(), version));
         }
 
         @Override

@@ -90,28 +90,19 @@ public final class TransactionCodec {
                 && (encoded[KIND_AT] == WRITE || encoded[KIND_AT] == WHEN || encoded[KIND_AT] == CLAIM);
     }
 
-    /** Whether the transaction needs a newer semantics version than {@link SemanticsVersion#FOUNDING}. */
-    public static boolean isNew(byte[] encoded) {
-        return encoded.length > KIND_AT && (encoded[KIND_AT] & 0xff) > REFUSED_WRITE;
+    /** Whether the transaction is a client's write to the tree, or belongs to a session. */
+    static boolean isClientRequest(byte[] encoded) {
+        return encoded.length <= KIND_AT || (encoded[KIND_AT] & 0xff) <= REFUSED_WRITE || isWrite(encoded);
     }
 
-    /** The semantics version needed to apply the log from this transaction on. Call only if {@link #isNew} is true. */
+    /**
+     * The semantics version that a peer must support to apply the log from this transaction on, if it could up to there. Only a change of
+     * settings asks for more, because nothing of a version is logged before the raise to it.
+     */
     public static int semanticsVersionOf(byte[] encoded) {
-        Body body = decode(encoded).body();
-        if (body instanceof DeleteContainer) {
-            return SemanticsVersion.CONTAINERS;
-        } else if (body instanceof DeleteExpired) {
-            return SemanticsVersion.TTL;
-        } else if (body instanceof When) {
-            return SemanticsVersion.CONDITIONS;
-        } else if (body instanceof Transaction.Claim) {
-            return SemanticsVersion.RECIPES;
-        } else if (body instanceof TruncateChangeLog) {
-            return SemanticsVersion.CHANGE_LOG_TRUNCATION;
-        } else if (body instanceof Transaction.ShrinkUndoLog || body instanceof Transaction.ReplaceUndoBlock) {
-            return SemanticsVersion.UNDO;
-        }
-        return body instanceof ChangeSettings change ? change.semanticsVersion() : SemanticsVersion.known();
+        return encoded.length > KIND_AT && encoded[KIND_AT] == CHANGE_SETTINGS
+                ? ((ChangeSettings) decode(encoded).body()).semanticsVersion()
+                : SemanticsVersion.FOUNDING;
     }
 
     /** @throws MalformedBytesException if the bytes are not exactly one transaction */

@@ -100,12 +100,9 @@ public final class Quotas {
                 .orElse(null);
     }
 
-    /**
-     * Returns the alphabetically first path that has a quota, or null if there are no quotas. Choosing by sort order
-     * ensures that all peers report the same path.
-     */
-    public @Nullable String anyPath() {
-        return byPath.keySet().stream().min(String::compareTo).orElse(null);
+    /** The paths that have a quota, in order. */
+    public List<String> paths() {
+        return byPath.keySet().stream().sorted().toList();
     }
 
     /** Returns a view of the quotas whose soft limit is exceeded, ordered by path. */

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.tree;
 
-import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.Users;
 import org.jspecify.annotations.Nullable;
@@ -14,23 +14,20 @@ public final class ReservedPaths {
 
     /** Returns the first existing znode that an upgrade to {@code next} would reserve, or null. */
     public static @Nullable String findConflict(ZnodeTree tree, int current, int next) {
-        if (isIntroduced(SemanticsVersion.USERS, current, next) && tree.get(Users.PATH) != null) {
+        if (Rule.RESERVED_PATHS.holdsAt(current) || !Rule.RESERVED_PATHS.holdsAt(next)) {
+            return null;
+        }
+        if (tree.get(Users.PATH) != null) {
             return Users.PATH;
         }
-        return isIntroduced(SemanticsVersion.MEMBERS, current, next) && tree.get(MemberList.PATH) != null
-                ? MemberList.PATH
-                : null;
-    }
-
-    private static boolean isIntroduced(int since, int current, int next) {
-        return current < since && next >= since;
+        return tree.get(MemberList.PATH) != null ? MemberList.PATH : null;
     }
 
     /** Returns the message that explains why the znode blocks the upgrade. */
     public static String conflictMessage(String conflict) {
         boolean users = conflict.equals(Users.PATH);
         return conflict + " already exists, but semantics version "
-                + (users ? SemanticsVersion.USERS : SemanticsVersion.MEMBERS) + " reserves that path for the "
+                + Rule.RESERVED_PATHS.since() + " reserves that path for the "
                 + (users ? "user accounts" : "member list") + ": delete it first, including its subtree";
     }
 }

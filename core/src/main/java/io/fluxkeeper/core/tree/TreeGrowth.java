@@ -23,7 +23,6 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     public record Part(Operation operation, long bytes, int znodes, long excess) {}
 
     private final ZnodeTree tree;
-    private final boolean valuesInJournal;
     private final List<Part> parts = new ArrayList<>(1);
 
     private final long pendingEphemerals;
@@ -48,16 +47,15 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
      * @param pendingEphemerals the number of ephemeral znodes that pending writes will create
      * @param pendingPerEphemeralChild the highest {@link #perEphemeralChild()} of any pending write
      */
-    public TreeGrowth(ZnodeTree tree, boolean valuesInJournal, long pendingEphemerals, long pendingPerEphemeralChild) {
+    public TreeGrowth(ZnodeTree tree, long pendingEphemerals, long pendingPerEphemeralChild) {
         this.tree = tree;
-        this.valuesInJournal = valuesInJournal;
         this.pendingEphemerals = pendingEphemerals;
         this.pendingPerEphemeralChild = pendingPerEphemeralChild;
     }
 
     /** The heap that data of this size takes in the tree. */
-    public static long dataBytes(String path, byte @Nullable [] data, boolean valuesInJournal) {
-        return ZnodeHeap.dataBytes(path, data == null ? 0 : data.length, valuesInJournal);
+    public static long dataBytes(String path, byte @Nullable [] data) {
+        return ZnodeHeap.dataBytes(path, data == null ? 0 : data.length, true);
     }
 
     public TreeGrowth add(List<Operation> operations) {
@@ -110,7 +108,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         long overhead = ZnodeHeap.overhead(path, acl, ephemeral, 0);
         boolean indexed = ephemeral || create.mode() == CreateMode.CONTAINER || create.ttl() != null;
         long bytes = ZnodeHeap.bytesWithoutData(path, acl, indexed, ephemeral)
-                + dataBytes(path, create.data(), valuesInJournal)
+                + dataBytes(path, create.data())
                 + tree.heapGrowthForAcl(acl);
         long excess = ZnodeHeap.excess(overhead);
         if (!ephemeral || create.has(CreateOption.PARENTS)) {
@@ -148,8 +146,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     public Boolean onSetData(ZnodeTree unused, Operation.SetData set) {
         Znode znode = tree.get(set.target());
         long before = znode == null ? 0 : ZnodeHeap.dataBytes(set.target(), znode);
-        return (znode != null || afterCreate)
-                && addPart(set, dataBytes(set.target(), set.data(), valuesInJournal) - before, 0, 0);
+        return (znode != null || afterCreate) && addPart(set, dataBytes(set.target(), set.data()) - before, 0, 0);
     }
 
     @Override

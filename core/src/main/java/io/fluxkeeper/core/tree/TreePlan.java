@@ -186,7 +186,7 @@ public final class TreePlan {
         return this;
     }
 
-    /** Applies the rules of {@link io.fluxkeeper.core.SemanticsVersion#QUEUE_PROGRESS}. */
+    /** Applies the rules of {@link io.fluxkeeper.core.rules.Rule#QUEUE_PROGRESS}. */
     public TreePlan withQueueProgress(boolean enabled) {
         queueProgress = enabled;
         return this;

@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.undo;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Users;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of a transaction, which each record names from {@link SemanticsVersion#UNDO_AUTHORS} on. It never holds a secret.
+ * The client of a transaction, which each record names from {@link Rule#UNDO_AUTHORS} on. It never holds a secret.
  *
  * @param session {@link SessionId#NONE} for a write outside any session
  * @param name empty if the client has neither an identity nor an address

@@ -1,14 +1,14 @@
 package io.fluxkeeper.core.undo;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.tree.Znode;
 import java.util.List;
 
 /**
- * Decides which values of busy znodes are recorded, from {@link SemanticsVersion#FAIR_BUSY_VALUES} on. A value that another session
+ * Decides which values of busy znodes are recorded, from {@link Rule#FAIR_BUSY_VALUES} on. A value that another session
  * replaces is charged to that session, so that the clients which write all the time cannot use up the allowance of one that steps in.
  * Any other value is charged to its znode.
  */

@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.undo;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of {@link SemanticsVersion#FAIR_BUSY_VALUES}: those of {@link TieredRetention}, but {@link BusyValues} shares out the
+ * The rules of {@link Rule#FAIR_BUSY_VALUES}: those of {@link TieredRetention}, but {@link BusyValues} shares out the
  * allowance of busy znodes, and giving up the oldest block of a tier leaves the other tiers whole.
  */
 final class FairRetention implements Retention {

@@ -1,13 +1,13 @@
 package io.fluxkeeper.core.undo;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of {@link SemanticsVersion#UNDO}: records have no tiers, and a full log drops the past of its heaviest subtree. */
+/** The rules of {@link Rule#UNDO}: records have no tiers, and a full log drops the past of its heaviest subtree. */
 final class SubtreeRetention implements Retention {
     private final Room room;
     private final BriefVersions brief;

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.undo;
 
-import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.rules.Rule;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open records that form the next block, from {@link SemanticsVersion#RESTORE_POINTS} on: those of the heaviest tier with the
+ * The open records that form the next block, from {@link Rule#RESTORE_POINTS} on: those of the heaviest tier with the
  * longest common prefix that more than half of that tier has. A longer label lets more readers skip the block. The records are not
  * sorted, because that would add a label and a binary search to every recorded write.
  *

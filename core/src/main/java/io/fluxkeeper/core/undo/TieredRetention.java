@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.undo;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import java.util.ArrayList;
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of {@link SemanticsVersion#RESTORE_POINTS}: records are kept by their lifetime, in a room that follows the tree. */
+/** The rules of {@link Rule#RESTORE_POINTS}: records are kept by their lifetime, in a room that follows the tree. */
 final class TieredRetention implements Retention {
     private static final long SECOND_MILLIS = 1_000;
 

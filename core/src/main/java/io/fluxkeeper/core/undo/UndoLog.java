@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.undo;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.protocol.UndoLimits;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.tree.TreePlan;
 import io.fluxkeeper.core.tree.Znode;
@@ -54,7 +54,7 @@ public final class UndoLog implements TreePlan.Replacements {
     final TierIndex tiers;
 
     /** The semantics version whose rules apply. */
-    private int version = SemanticsVersion.UNDO;
+    private int version = Rule.UNDO.since();
 
     private Retention retention;
 
@@ -96,11 +96,11 @@ public final class UndoLog implements TreePlan.Replacements {
     }
 
     private Retention retentionOf(int semanticsVersion) {
-        if (semanticsVersion < SemanticsVersion.RESTORE_POINTS) {
+        if (!Rule.RESTORE_POINTS.holdsAt(semanticsVersion)) {
             return new SubtreeRetention(room, brief);
         }
         TieredRetention tiered = new TieredRetention(room, brief, tiers);
-        return semanticsVersion < SemanticsVersion.FAIR_BUSY_VALUES ? tiered : new FairRetention(tiered, busy);
+        return !Rule.FAIR_BUSY_VALUES.holdsAt(semanticsVersion) ? tiered : new FairRetention(tiered, busy);
     }
 
     /** Whether a path is at or below {@code /zookeeper}, where nothing is recorded: users, members and quotas must not come back. */
@@ -128,7 +128,7 @@ public final class UndoLog implements TreePlan.Replacements {
         boolean wasEnabled = isEnabled();
         boolean otherRetention = keptMillis != retentionMillis;
         int rowsBefore = retention.rows().size();
-        boolean notedPurges = version >= SemanticsVersion.RESTORE_POINTS;
+        boolean notedPurges = Rule.RESTORE_POINTS.holdsAt(version);
         configure(semanticsVersion, keptMillis, weightMax);
         retention.rows().stream().skip(rowsBefore).forEach(SmallRow::changed);
         Horizons dropped = horizons;
@@ -193,7 +193,7 @@ public final class UndoLog implements TreePlan.Replacements {
     }
 
     private @Nullable Author author() {
-        if (author == null && version >= SemanticsVersion.UNDO_AUTHORS) {
+        if (author == null && Rule.UNDO_AUTHORS.holdsAt(version)) {
             author = Author.of(session, identities);
         }
         return author;
@@ -364,7 +364,7 @@ public final class UndoLog implements TreePlan.Replacements {
     }
 
     private void notePurge() {
-        if (version >= SemanticsVersion.RESTORE_POINTS) {
+        if (Rule.RESTORE_POINTS.holdsAt(version)) {
             lastPurge.set(zxid);
         }
     }
@@ -483,7 +483,7 @@ public final class UndoLog implements TreePlan.Replacements {
 
     /** Reports the rows that have changed since the last call. */
     public void flushRows(Consumer<StateChange> rows) {
-        if (version >= SemanticsVersion.RESTORE_POINTS) {
+        if (Rule.RESTORE_POINTS.holdsAt(version)) {
             aheadFrom = Math.min(aheadFrom, zxid + 1);
         }
         lastPurge.flush(rows);
@@ -540,13 +540,12 @@ public final class UndoLog implements TreePlan.Replacements {
             case LastPurge.KEY -> lastPurge.restore(new BinaryReader(row));
             case OpenRecords.KEY -> open.restore(row);
             case Room.KEY -> {
-                raiseVersion(
-                        SemanticsVersion.RESTORE_POINTS); // the loader needs the digest before it applies the settings
+                raiseVersion(Rule.RESTORE_POINTS.since()); // the loader needs the digest before it applies the settings
                 room.restore(new BinaryReader(row));
             }
             default -> {
                 if (key.startsWith(BusyValues.KEY_PREFIX)) {
-                    raiseVersion(SemanticsVersion.FAIR_BUSY_VALUES);
+                    raiseVersion(Rule.FAIR_BUSY_VALUES.since());
                     busy.restore(key, new BinaryReader(row));
                     return;
                 }

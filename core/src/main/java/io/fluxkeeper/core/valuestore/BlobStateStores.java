@@ -4,6 +4,7 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.journal.BlobFile;
 import io.fluxkeeper.core.journal.BlobFiles;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateReplacement;
@@ -39,7 +40,7 @@ public final class BlobStateStores implements StateStores {
         StateStore rows = states.open(fileName);
         StateChunk settings = rows.read(StateTable.SETTINGS, SemanticsVersion.SETTING, 1);
         if (settings.keys().contains(SemanticsVersion.SETTING)
-                && new BinaryReader(settings.values().get(0)).readLong() >= SemanticsVersion.VALUES_IN_JOURNAL) {
+                && new BinaryReader(settings.values().get(0)).readLong() >= Rule.VALUES_IN_JOURNAL.since()) {
             // This state may reference blobs, so trimmed journal segments that contain blobs must be kept. The journal
             // enables retention itself only when its format supports blobs, and it may still be using an older format.
             values.enableRetention();

@@ -172,7 +172,7 @@ public final class ChangeLog {
      * Appends a transaction, which must have at least one change, and evicts old blocks.
      *
      * @param entry the logged request, from which the {@link HistoryHash} is computed; null before
-     *     {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES}
+     *     {@link io.fluxkeeper.core.rules.Rule#HISTORY_IN_CHANGES}
      */
     public void append(Zxid zxid, @Nullable ChecksummedBytes entry, List<Change> changes, Hash hash, Sink sink) {
         Invariant.check(zxid.isAfter(last), "cannot append zxid %s: the change log is already at %s", zxid, last);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * change. A peer can
  * thus recognize a watch position from another history, without an ensemble id that the operator would have to update.
  *
- * <p>Transactions logged before {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES} do not store the hash.
+ * <p>Transactions logged before {@link io.fluxkeeper.core.rules.Rule#HISTORY_IN_CHANGES} do not store the hash.
  * Their hash is computed from the transactions in their own block and the previous block. Each transaction contributes
  * its zxid and timestamp. A transaction that only deletes has no timestamp and contributes the deleted paths instead,
  * so two old histories that consist only of the same deletes have the same hash.

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
@@ -624,7 +623,6 @@ public abstract class AtomicBroadcastContract {
     @Test
     void writesAreNeverThrottledForAnObserversSnapshotTransfer() {
         BroadcastCluster cluster = cluster(3, 2, 1000);
-        cluster.greets = true;
         cluster.serve();
         BroadcastHost leader = cluster.leader();
         BroadcastHost observer = cluster.follower();
@@ -667,7 +665,6 @@ public abstract class AtomicBroadcastContract {
     @Test
     void peerThatHasOnlyMissedAChangeOfTheVotersKeepsNoOldState() {
         BroadcastCluster cluster = cluster(3, 2, 1000);
-        cluster.greets = true;
         cluster.serve();
         cluster.commit("a");
         cluster.ticks(5);
@@ -718,7 +715,6 @@ public abstract class AtomicBroadcastContract {
     })
     void stateReplacedByASnapshotIsKeptOnlyIfDataMayHaveBeenLost(Lineage found, boolean lossAccepted, boolean kept) {
         BroadcastCluster cluster = cluster(3, 2, 1000);
-        cluster.greets = true;
         cluster.serve();
         cluster.commit("a");
         BroadcastHost away = cluster.follower();
@@ -872,7 +868,6 @@ public abstract class AtomicBroadcastContract {
 
     private BroadcastCluster committingEarly(int peers) {
         BroadcastCluster cluster = cluster(peers);
-        cluster.version = SemanticsVersion.EARLY_COMMIT;
         cluster.serve();
         cluster.swallowed = (to, message) -> isNamed(message, "Ack") || isNamed(message, "Accepted");
         return cluster;

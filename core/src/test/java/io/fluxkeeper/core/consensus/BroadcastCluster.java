@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.consensus;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
@@ -43,12 +42,6 @@ public class BroadcastCluster {
     private long linkNumber;
     /** The peers that bootstrap the ensemble; all by default. */
     public Set<PeerId> founders;
-
-    /** Whether peers exchange their membership state, as all but the first releases do. */
-    public boolean greets;
-
-    /** The semantics version that peers announce to each other. */
-    public int version = SemanticsVersion.FOUNDING;
 
     /** Whether all peers must deliver one history. An unsafe recovery ends that promise. */
     public boolean hasOneHistory = true;
@@ -249,9 +242,8 @@ public class BroadcastCluster {
         }
         Link link = new Link(pair, ++linkNumber);
         links.put(pair, link);
-        int shared = Math.min(version, Math.min(host(pair.low).versionMax, host(pair.high).versionMax));
-        host(pair.low).handle(new Input.LinkUp(pair.high, link.number, shared, greets));
-        host(pair.high).handle(new Input.LinkUp(pair.low, link.number, shared, greets));
+        host(pair.low).handle(new Input.LinkUp(pair.high, link.number));
+        host(pair.high).handle(new Input.LinkUp(pair.low, link.number));
     }
 
     public void cut(BroadcastHost a, BroadcastHost b) {

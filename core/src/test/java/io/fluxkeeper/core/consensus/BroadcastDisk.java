@@ -196,7 +196,7 @@ public final class BroadcastDisk {
     }
 
     /** Removes the configuration, as in data written by the first releases. */
-    void forgetMembers() {
+    public void forgetMembers() {
         memory = PersistedMembership.NONE;
     }
 

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.LogPosition;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.BootHistory;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.membership.Lineage;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,9 +46,6 @@ public final class BroadcastHost implements Effects {
     public boolean fetchHeld;
     /** While set, every snapshot fetch fails. */
     public boolean fetchesFail;
-
-    /** The highest semantics version that this peer's release knows. It limits each of the peer's later links. */
-    public int versionMax = Integer.MAX_VALUE;
 
     /** The result that the host reports when it compares a fetched snapshot with its own state. */
     public Lineage lineage = Lineage.GOES_ON;
@@ -145,10 +145,16 @@ public final class BroadcastHost implements Effects {
         disk = copy.copy();
     }
 
+    /** Links this peer with one that a script plays. The link's number is that peer's id. */
+    public void linkWithScripted(PeerId other) {
+        handle(new Input.LinkUp(other, other.value()));
+        MembershipState voter = new MembershipState(
+                BootHistory.NONE, true, null, null, ensemble.peers(), 0, false, new LogPosition(0, Zxid.ZERO), false);
+        handle(new Input.Received(other, other.value(), voter));
+    }
+
     public void start() {
-        if (cluster.greets) {
-            disk.begin(ensemble.peers(), cluster.nextStartBits());
-        }
+        disk.begin(ensemble.peers(), cluster.nextStartBits());
         applied = new ArrayList<>(disk.state().applied());
         appliedChain = disk.state().chain();
         durableBatch = disk.lastEmitted();

@@ -2,7 +2,6 @@ package io.fluxkeeper.core.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -160,8 +159,6 @@ public abstract class ConnectivityContract {
 
     private BroadcastCluster serving(int peers, int leader) {
         BroadcastCluster cluster = cluster(peers, HISTORY_ENTRIES);
-        cluster.greets = true;
-        cluster.version = SemanticsVersion.known();
         cluster.serve();
         BroadcastHost wanted = cluster.host(leader);
         if (cluster.leader() != wanted) {

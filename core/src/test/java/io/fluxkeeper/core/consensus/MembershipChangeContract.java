@@ -3,7 +3,6 @@ package io.fluxkeeper.core.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
@@ -48,7 +47,6 @@ public abstract class MembershipChangeContract {
     }
 
     private static BroadcastCluster start(BroadcastCluster cluster, int members) {
-        cluster.greets = true;
         int[] ids = IntStream.rangeClosed(1, members).toArray();
         configure(cluster, peers(ids), ids);
         for (int id : ids) {
@@ -284,7 +282,6 @@ public abstract class MembershipChangeContract {
     @Test
     void aWriteDuringTheJointConfigurationIsNotCommittedEarlyByTheOldVoters() {
         BroadcastCluster cluster = cluster(5);
-        cluster.version = SemanticsVersion.EARLY_COMMIT;
         start(cluster, 3);
         BroadcastHost leader = cluster.leader();
         BroadcastHost follower = cluster.follower();
@@ -397,25 +394,6 @@ public abstract class MembershipChangeContract {
         cluster.ticks(100);
         assertThat(cluster.host(1).isServing()).isFalse();
         assertThat(cluster.host(2).isServing()).isFalse();
-    }
-
-    /** Peers of the first releases remember some of a peer's boots but do not report them to it. */
-    @Test
-    void promotionByOldReleasePeersStillCountsAfterUpgrade() {
-        BroadcastCluster cluster = serving(3, 3);
-        cluster.crash(cluster.host(2));
-        cluster.host(2).wipe();
-        cluster.greets = false;
-        restart(cluster, peers(1, 2, 3), 1);
-        restart(cluster, peers(1, 2, 3), 3);
-        restart(cluster, peers(1, 2, 3), 2);
-        cluster.runUntil("it votes", () -> cluster.host(2).disk().membership() == Membership.FOUNDED);
-        cluster.greets = true;
-        cluster.crash(cluster.host(3));
-        restart(cluster, peers(1, 2, 3), 1);
-        restart(cluster, peers(1, 2, 3), 2);
-        cluster.runUntil("two serve", () -> served(cluster, 1, 2));
-        commit(cluster, "by 1 and 2");
     }
 
     @Test
@@ -549,7 +527,6 @@ public abstract class MembershipChangeContract {
     @Test
     void acceptLossFlagLeftInTheConfigurationAppliesOnlyOnce() {
         BroadcastCluster cluster = cluster(3);
-        cluster.greets = true;
         acceptLoss(cluster, true, 1, 2, 3);
         cluster.serve();
         BroadcastDisk old = cluster.host(1).copyOfDisk();
@@ -566,7 +543,6 @@ public abstract class MembershipChangeContract {
     @Test
     void acceptLossExpiresOnceThePeerHasServed() {
         BroadcastCluster cluster = cluster(3);
-        cluster.greets = true;
         acceptLoss(cluster, true, 1, 2, 3);
         cluster.serve();
         commit(cluster, "a");
@@ -707,18 +683,6 @@ public abstract class MembershipChangeContract {
 
         cluster.runUntil("the survivors serve", () -> served(cluster, 1, 2));
         assertThat(writes(cluster.host(2))).hasSize(1);
-    }
-
-    @Test
-    void oldReleasePeersDoNotChangeMembership() {
-        BroadcastCluster cluster = serving(5, 3);
-        cluster.greets = false;
-        for (int id = 1; id <= 5; id++) {
-            restart(cluster, peers(1, 2, 3, 4, 5), id);
-        }
-        cluster.runUntil("all serve", cluster::allServe);
-        cluster.ticks(50);
-        assertThat(List.of(1, 2, 3)).allMatch(id -> settled(cluster, peers(1, 2, 3), id));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -34,9 +33,7 @@ public final class RandomRun {
         random = new SplittableRandom(seed);
         int peers = List.of(3, 3, 3, 5).get(random.nextInt(4));
         cluster = maker.make(peers, random);
-        if (seed % 4 != 0) {
-            cluster.version = SemanticsVersion.known();
-        }
+
         crashRate = random.nextInt(4);
         cutRate = random.nextInt(6);
         tickRate = random.nextInt(10, 60);

@@ -49,7 +49,6 @@ public abstract class UnsafeRecoveryContract {
     /** Cuts the first peers off, and lets the others commit a write. */
     private void split(int peers, int minority) {
         cluster = cluster(peers);
-        cluster.greets = true;
         cluster.serve();
         cluster.commit("shared");
         cluster.ticks(5);

@@ -23,7 +23,7 @@ public record ReleasedData(String commit, Algorithm consensus, String folder) {
 
     /** The released versions, oldest first. */
     private static final List<String> COMMITS =
-            List.of("9b902d5", "5cbbbc4", "31d7d29", "b5a95ff2", "eeaf1c72", "7aff75e6");
+            List.of("9b902d5", "5cbbbc4", "31d7d29", "b5a95ff2", "eeaf1c72", "7aff75e6", "c047637f");
 
     /** The commits of all released versions, which also name the records of their public interfaces. */
     public static Stream<String> commits() {
@@ -48,6 +48,16 @@ public record ReleasedData(String commit, Algorithm consensus, String folder) {
     static Stream<ReleasedData> withChangedMembers() {
         return all().filter(ReleasedData::hasAccessControl)
                 .map(data -> new ReleasedData(data.commit, data.consensus, "/members"));
+    }
+
+    /** Ensembles of 0.2 with znodes at the reserved pathsand an ignored quota; see {@code write-unraised}. */
+    public static Stream<ReleasedData> withReservedZnodes() {
+        return Stream.of(Algorithm.values()).map(consensus -> new ReleasedData("5cbbbc4", consensus, "/unraised"));
+    }
+
+    /** Ensembles of 0.7.0 that two founders have left at semantics version 1, with an ignored ACL. Peer 3 has no data. */
+    public static Stream<ReleasedData> withTwoFounders() {
+        return Stream.of(Algorithm.values()).map(consensus -> new ReleasedData("c047637f", consensus, "/unraised"));
     }
 
     /** Whether the version has the features of semantics version 4, such as users and enforced ACLs. */

@@ -70,7 +70,6 @@ class AccessMatrixTest {
             ClientRequest.HandOver.class,
             ClientRequest.Relay.class,
             FifoRequest.Refuse.class,
-            FifoRequest.KeepAcl.class,
             FifoRequest.Pass.class,
             FifoRequest.Heartbeat.class,
             FifoRequest.Status.class,

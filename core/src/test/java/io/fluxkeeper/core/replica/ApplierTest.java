@@ -10,6 +10,7 @@ import io.fluxkeeper.core.replica.contract.CheckpointBounds;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.state.StateHarness;
+import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.util.ArrayList;
@@ -116,9 +117,11 @@ class ApplierTest {
         assertThat(peer.asked(ReplicaEffect.FlushRows.class)).hasSize(1);
         assertThat(foldsOf(tick())).isEqualTo(1);
         assertThat(foldsOf(asks("few"))).isZero();
-        ReplicaInput[] large = new ReplicaInput[(int) (CheckpointBounds.DEFAULT.bytesMax() >> 20) - 1];
-        Arrays.setAll(large, i -> asksWith("large-" + i, new byte[1 << 20]));
-        assertThat(foldsOf(large)).as("in their rows and in the change log").isEqualTo(1);
+        String longName = "x".repeat(16_000);
+        ReplicaInput[] large = new ReplicaInput[(int) (CheckpointBounds.DEFAULT.bytesMax() / longName.length()) + 1];
+        assertThat(large).hasSizeLessThan(CheckpointBounds.DEFAULT.fewRows());
+        Arrays.setAll(large, i -> asks(i + longName));
+        assertThat(foldsOf(large)).isEqualTo(1);
     }
 
     @Test
@@ -180,7 +183,7 @@ class ApplierTest {
     /** An installed snapshot's digest covers exactly its rows, so no earlier rows may be flushed into it. */
     @Test
     void writeDeliveredBeforeSnapshotInstallIsAnsweredButNotFlushed() {
-        StateHarness leaders = new StateHarness();
+        StateHarness leaders = new StateHarness(new StateMachine(ReplicaHarness.SERVED));
         leaders.open();
         leaders.open();
         peer.drain(asks("a"));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
@@ -849,58 +848,5 @@ class BlobsOnDiskTest {
         }
         disk.flipBit(segment, 70, 1);
         assertThatThrownBy(() -> new SinglePeerOnDisk(disk, false)).hasMessageContaining("--accept-loss");
-    }
-
-    @Test
-    void fromVersionSixNoFileHasALogSuffix() throws IOException {
-        int older = SemanticsVersion.DATA_SUFFIX - 1;
-        FaultyFiles disk = new FaultyFiles();
-        peer = new SinglePeerOnDisk(disk, false, older, 0);
-        overwriteAll();
-        disk.killProcess();
-        peer = new SinglePeerOnDisk(disk, false);
-        assertThat(disk.list()).noneMatch(name -> name.endsWith(".dat"));
-        FaultyFiles before = disk.copy();
-
-        ClientRequest raise = new ClientRequest.ChangeSettings(Map.of(SemanticsVersion.SETTING, older + 1L));
-        peer.ask(raise);
-        assertThat(disk.list()).noneMatch(name -> name.endsWith(".log"));
-        overwriteAll();
-        assertThat(disk.list()).noneMatch(name -> name.endsWith(".log"));
-        assertHas(new SinglePeerOnDisk(disk.copy(), false), written);
-
-        Map<String, byte[]> then = new TreeMap<>();
-        SinglePeerOnDisk original = new SinglePeerOnDisk(before.copy(), false);
-        for (String path : written.keySet()) {
-            then.put(path, original.get(path));
-        }
-        for (int seed = 1; seed < 12; seed++) {
-            SinglePeerOnDisk raising = new SinglePeerOnDisk(before.copy(), false);
-            raising.files.failForce(1 + seed % 2);
-            assertThatThrownBy(() -> raising.ask(raise)).isInstanceOf(IOException.class);
-            raising.files.crash(new SplittableRandom(seed));
-            assertHas(new SinglePeerOnDisk(raising.files, false), then);
-        }
-    }
-
-    @Test
-    void filesStayReadableByOlderReleasesUntilTheVersionIsRaised() throws IOException {
-        int older = SemanticsVersion.VALUES_IN_JOURNAL - 1;
-        FaultyFiles disk = new FaultyFiles();
-        peer = new SinglePeerOnDisk(disk, false, older, 0);
-        overwriteAll();
-        disk.killProcess();
-        peer = new SinglePeerOnDisk(disk, false);
-        overwriteAll();
-        assertThat(disk.list()).noneMatch(name -> name.startsWith("values-"));
-        assertHas(new SinglePeerOnDisk(disk.copy(), false, older, 0), written);
-
-        peer.ask(new ClientRequest.ChangeSettings(Map.of(SemanticsVersion.SETTING, older + 1L)));
-        put("/kept-3");
-        peer.commit();
-
-        assertHas(new SinglePeerOnDisk(disk.copy(), false), written);
-        assertThatThrownBy(() -> new SinglePeerOnDisk(disk.copy(), false, older, 0))
-                .hasMessageEndingWith("start a newer version.");
     }
 }

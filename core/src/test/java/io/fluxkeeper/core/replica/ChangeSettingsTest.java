@@ -20,7 +20,6 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
-import io.fluxkeeper.core.replica.contract.ReplicaMessage.ForwardedRequest;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.state.Transaction;
@@ -35,9 +34,11 @@ import org.junit.jupiter.api.Test;
 class ChangeSettingsTest {
     private static final PeerId THIRD = new PeerId(3);
     private static final int NEWEST = SemanticsVersion.known();
+    private static final int PREVIOUS = SemanticsVersion.OLDEST_SERVED;
 
     private final StateHarness state = new StateHarness();
-    private final ReplicaHarness peer = new ReplicaHarness();
+    private final ReplicaHarness peer =
+            new ReplicaHarness(ReplicaHarness.at(PREVIOUS)).consensus(new Input.LinkUp(OTHER, LINK, PREVIOUS));
 
     @Test
     void settingChangeIsReplicatedAndAppliesFromTheNextTransaction() throws IOException {
@@ -97,7 +98,7 @@ class ChangeSettingsTest {
         assertRefused(
                 "old",
                 change("semanticsVersion", NEWEST),
-                "peer 2 supports semantics versions up to 1, not " + NEWEST + ": upgrade it first");
+                "peer 2 supports semantics versions up to " + PREVIOUS + ", not " + NEWEST + ": upgrade it first");
 
         peer.consensus(new Input.LinkDown(OTHER, LINK)).consensus(new Input.LinkUp(OTHER, LINK + 1, NEWEST));
         assertRefused(
@@ -114,27 +115,6 @@ class ChangeSettingsTest {
     }
 
     @Test
-    void onlyTheFirstLeaderOfANewEnsembleRaisesTheVersionAutomatically() {
-        ReplicaHarness founder = ReplicaHarness.raisingNew();
-        founder.leads().ticks(1);
-        assertThat(founder.proposed()).isZero(); // peers 2 and 3 have not reported support for it
-
-        founder.consensus(new Input.LinkDown(OTHER, LINK)).consensus(new Input.LinkUp(OTHER, LINK + 1, NEWEST));
-        founder.consensus(new Input.LinkUp(THIRD, LINK + 2, NEWEST)).ticks(2);
-        assertThat(founder.proposals())
-                .extracting(Transaction::body)
-                .containsExactly(new Transaction.ChangeSettings(
-                        new TreeMap<>(Map.of("semanticsVersion", (long) NEWEST, "enforceAcls", 1L))));
-
-        ReplicaHarness later = ReplicaHarness.raisingNew();
-        later.leads().session(1);
-        later.looks().leads();
-        later.consensus(new Input.LinkDown(OTHER, LINK)).consensus(new Input.LinkUp(OTHER, LINK + 1, NEWEST));
-        later.consensus(new Input.LinkUp(THIRD, LINK + 2, NEWEST)).ticks(2);
-        assertThat(later.proposed()).isZero();
-    }
-
-    @Test
     void aVersionThatTheLeaderDoesNotKnowIsRefused() {
         peer.leads();
         assertRefused(
@@ -142,30 +122,6 @@ class ChangeSettingsTest {
                 change("semanticsVersion", Long.MAX_VALUE),
                 "peer 1 supports semantics versions up to " + NEWEST + ", not " + Integer.MAX_VALUE
                         + ": upgrade it first");
-    }
-
-    @Test
-    void changingSettingsRequiresSemanticsVersionTwo() {
-        peer.leads();
-        assertRefused(
-                "early",
-                change("ephemeralsMax", 5),
-                "changing settings requires semantics version 2, but this ensemble is at version 1: `fluxkeeper settings"
-                        + " semanticsVersion=2` raises the version irreversibly: older releases can then no longer read"
-                        + " the data");
-    }
-
-    @Test
-    void followerDoesNotForwardASettingsChangeToAnOlderLeader() {
-        peer.follows().drain(asks(1, "change", request(change("ephemeralsMax", 5))));
-
-        assertThat(peer.told(ForwardedRequest.class)).isEmpty();
-        assertThat(peer.reply("change"))
-                .isInstanceOfSatisfying(
-                        ServerReply.Refused.class,
-                        refused -> assertThat(refused.message())
-                                .isEqualTo("the leader, peer 2, runs a release that cannot change settings:"
-                                        + " upgrade that peer"));
     }
 
     @Test
@@ -183,20 +139,19 @@ class ChangeSettingsTest {
                 .extracting(ReplicaEffect.Disconnect::peer)
                 .containsExactly(OTHER);
         assertThat(peer.asked(ReplicaEffect.SendFrame.class)).isEmpty(); // including earlier frames of this batch
-        assertThat(peer.asked(ReplicaEffect.VersionNeeded.class))
-                .containsExactly(new ReplicaEffect.VersionNeeded(NEWEST));
+        assertThat(peer.asked(ReplicaEffect.VersionNeeded.class)).endsWith(new ReplicaEffect.VersionNeeded(NEWEST));
         assertThat(peer.asked(ReplicaEffect.Persist.class))
                 .extracting(persist -> persist.batch().format())
                 .containsExactly(NEWEST);
 
-        peer.consensus(new Input.LinkUp(OTHER, 9));
+        peer.consensus(new Input.LinkUp(OTHER, 9, PREVIOUS));
 
         assertThat(peer.asked(ReplicaEffect.Disconnect.class))
                 .last()
                 .isEqualTo(new ReplicaEffect.Disconnect(
                         OTHER,
                         9,
-                        "peer 2 supports only semantics version 1, but this ensemble needs " + NEWEST
+                        "peer 2 supports only semantics version " + PREVIOUS + ", but this ensemble needs " + NEWEST
                                 + ": upgrade that peer"));
     }
 
@@ -209,16 +164,16 @@ class ChangeSettingsTest {
         assertThat(listed.peers())
                 .containsExactly(
                         new ServerReply.PeerVersion(new PeerId(1), NEWEST),
-                        new ServerReply.PeerVersion(OTHER, 1),
+                        new ServerReply.PeerVersion(OTHER, PREVIOUS),
                         new ServerReply.PeerVersion(THIRD, NEWEST));
         assertThat(listed.settings())
                 .contains(
-                        new ServerReply.SettingValue("ephemeralsMax", 10_000, null, null),
-                        new ServerReply.SettingValue("semanticsVersion", 1, null, null));
+                        new ServerReply.SettingValue("ephemeralsMax", 10_000, 0L, 100_000L),
+                        new ServerReply.SettingValue("semanticsVersion", PREVIOUS, null, null));
 
         peer.consensus(new Input.LinkUp(OTHER, 9, NEWEST)).drain(asks(1, "again", new ClientRequest.ListSettings()));
         assertThat(((ServerReply.Settings) peer.reply("again")).settings())
-                .contains(new ServerReply.SettingValue("semanticsVersion", 1, 1L, (long) NEWEST));
+                .contains(new ServerReply.SettingValue("semanticsVersion", PREVIOUS, (long) PREVIOUS, (long) NEWEST));
     }
 
     private void assertRefused(String name, Transaction.ChangeSettings change, String message) {

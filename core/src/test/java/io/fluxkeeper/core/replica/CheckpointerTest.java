@@ -2,7 +2,6 @@ package io.fluxkeeper.core.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.replica.contract.CheckpointBounds;
@@ -34,14 +33,14 @@ class CheckpointerTest {
     private final FaultyFiles files = new FaultyFiles();
 
     /** Creates a peer whose checkpoint contains its last writes only as far as they were flushed. */
-    private SinglePeerOnDisk busyPeer(int version, CheckpointBounds bounds) throws IOException {
-        return busyPeer(new SinglePeerOnDisk(files, false, version, 0, bounds));
+    private SinglePeerOnDisk busyPeer(CheckpointBounds bounds) throws IOException {
+        return busyPeer(new SinglePeerOnDisk(files, false, 0, bounds));
     }
 
     /** The undo log is so small that the writes also drop blocks, including those of the last checkpoint. */
-    private SinglePeerOnDisk busyPeerWithUndoLog(int version) throws IOException {
-        SinglePeerOnDisk peer = new SinglePeerOnDisk(
-                files, false, version, 0, UNDO_BOUNDS, Map.of(SettingDefinition.UNDO_BYTES_MAX, 8_192L));
+    private SinglePeerOnDisk busyPeerWithUndoLog() throws IOException {
+        SinglePeerOnDisk peer =
+                new SinglePeerOnDisk(files, false, 0, UNDO_BOUNDS, Map.of(SettingDefinition.UNDO_BYTES_MAX, 8_192L));
         for (int i = 0; i < WRITES; i++) {
             peer.put("/hot", SinglePeerOnDisk.value(0, 100));
         }
@@ -61,7 +60,7 @@ class CheckpointerTest {
 
     @Test
     void blocksFlushedAheadAreReadableButExcludedFromSnapshotsAndLoads() throws IOException {
-        SinglePeerOnDisk peer = busyPeer(SemanticsVersion.known(), FEW_BYTES);
+        SinglePeerOnDisk peer = busyPeer(FEW_BYTES);
         StateStore store = peer.recovered.store();
         assertThat(peer.folded).isNotEmpty().allMatch(delta -> delta.ahead() != null);
         assertThat(keysAhead(store, StateTable.CHANGES)).hasSizeGreaterThan(WRITES / 2);
@@ -70,7 +69,7 @@ class CheckpointerTest {
 
     @Test
     void undoBlocksGoAheadTooAndLeaveMemoryOnceCommitted() throws IOException {
-        SinglePeerOnDisk peer = busyPeerWithUndoLog(SemanticsVersion.known());
+        SinglePeerOnDisk peer = busyPeerWithUndoLog();
         StateStore store = peer.recovered.store();
         assertThat(peer.folded).hasSizeGreaterThan(1).allMatch(delta -> delta.ahead() != null);
         assertThat(keysAhead(store, StateTable.UNDO)).isNotEmpty();
@@ -84,14 +83,6 @@ class CheckpointerTest {
                 .doesNotContainAnyElementsOf(keysOf(peer.folded.get(1)));
 
         assertCheckpointIsWhole(store);
-    }
-
-    @Test
-    void noUndoBlocksGoAheadWhileOlderReleasesMayReadTheFile() throws IOException {
-        assertThat(busyPeerWithUndoLog(SemanticsVersion.UNDO).folded)
-                .filteredOn(delta -> delta.changes().stream().anyMatch(row -> row.table() == StateTable.UNDO))
-                .isNotEmpty()
-                .allMatch(delta -> delta.ahead() == null);
     }
 
     private static List<String> keysOf(StateDelta delta) {
@@ -124,17 +115,10 @@ class CheckpointerTest {
         }
     }
 
-    @Test
-    void noBlocksAreFlushedAheadWhileOlderReleasesMayReadTheFile() throws IOException {
-        assertThat(busyPeer(SemanticsVersion.BLOCKS_AHEAD - 1, FEW_BYTES).folded)
-                .isNotEmpty()
-                .allMatch(delta -> delta.ahead() == null);
-    }
-
     @ParameterizedTest
     @CsvSource({"20, 1000000", "1000, 2000"})
     void dirtyRowsAreFlushedAtTheRowLimitOrJournalByteLimit(int rowsMax, long loggedBytesMax) throws IOException {
-        assertThat(busyPeer(SemanticsVersion.known(), new CheckpointBounds(0, rowsMax, 1 << 20, loggedBytesMax)).folded)
+        assertThat(busyPeer(new CheckpointBounds(0, rowsMax, 1 << 20, loggedBytesMax)).folded)
                 .hasSizeBetween(2, 4);
     }
 
@@ -143,8 +127,8 @@ class CheckpointerTest {
     @CsvSource({"300, 1", "100, 0"})
     void aLargeTreeGetsSmallCommitsAgainSoonAfterABurst(int znodes, int flushes) throws IOException {
         int fewRows = 8;
-        SinglePeerOnDisk peer = new SinglePeerOnDisk(
-                files, false, SemanticsVersion.known(), 0, new CheckpointBounds(fewRows, 10_000, 1 << 20, 1 << 20));
+        SinglePeerOnDisk peer =
+                new SinglePeerOnDisk(files, false, 0, new CheckpointBounds(fewRows, 10_000, 1 << 20, 1 << 20));
         for (int i = 0; i < znodes; i++) {
             peer.put("/n" + i, new byte[1]);
         }

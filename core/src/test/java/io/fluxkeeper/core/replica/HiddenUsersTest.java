@@ -13,7 +13,6 @@ import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.FifoRequest.LookUp;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.watch.ZooKeeperWatches.RestoredWatches;
 import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -38,9 +37,7 @@ class HiddenUsersTest {
     private int asked;
 
     private void begin(long enforced) {
-        peer = new ReplicaHarness(EnsembleSettings.DEFAULT.with(
-                        new TreeMap<>(Map.of("semanticsVersion", 4L, "enforceAcls", enforced))))
-                .leads();
+        peer = new ReplicaHarness(ReplicaHarness.SERVED.with(new TreeMap<>(Map.of("enforceAcls", enforced)))).leads();
         for (String path : List.of(Users.PATH, Users.pathOf("anna"))) {
             peer.drain(new ReplicaInput.Requested(
                             1,

@@ -28,7 +28,6 @@ final class NaivePeer {
 
     final NaiveTree tree = new NaiveTree();
     final NaiveHistory history = new NaiveHistory();
-    int version;
     boolean enforced;
     Zxid applied = Zxid.ZERO;
     long timeMillis;
@@ -37,7 +36,7 @@ final class NaivePeer {
     final List<String> lacked = new ArrayList<>();
 
     NaiveAccess access(List<Identity> who) {
-        return new NaiveAccess(who, enforced, version >= 4);
+        return new NaiveAccess(who, enforced, true);
     }
 
     /** Returns the error that rejects the write before it is proposed; null if there is none. */
@@ -58,16 +57,7 @@ final class NaivePeer {
         }
         boolean set = operation instanceof Operation.SetData || operation instanceof Operation.SetAcl;
         boolean ofConfig = path.equals("/zookeeper/config") && set || path.startsWith("/zookeeper/config/") && !set;
-        if (version < 4
-                && (operation instanceof Operation.SetAcl
-                        || operation instanceof Operation.DeleteSubtree
-                        || operation.returnsPrevious()
-                        || operation.newAcl() != null
-                                && operation.newAcl().stream().anyMatch(line -> line.permissions() == 0)
-                        || operation instanceof Operation.Create options && options.options() != null
-                        || operation instanceof Operation.Create create && create.ttl() != null)) {
-            return ErrorCode.UNIMPLEMENTED;
-        } else if (ofConfig && !(operation instanceof Operation.Check) && !who.contains(Identity.SUPER)) {
+        if (ofConfig && !(operation instanceof Operation.Check) && !who.contains(Identity.SUPER)) {
             return ErrorCode.NO_AUTH;
         } else if (isClosed() && !who.contains(Identity.SUPER) && isReserved(operation, who)) {
             return ErrorCode.NO_AUTH;
@@ -120,10 +110,6 @@ final class NaivePeer {
     }
 
     @Nullable Refused whyNotLogged(ClientRequest.When request, List<Identity> who) {
-        if (version < 4) {
-            String path = request.when().get(0).path().value();
-            return Refused.at(applied, ErrorCode.UNIMPLEMENTED, path, "");
-        }
         Refused refused = whyNotLogged(request.then(), who);
         return refused == null ? whyNotLogged(request.otherwise(), who) : refused;
     }
@@ -227,11 +213,7 @@ final class NaivePeer {
         return new ServerReply.MultiDone(applied, tree.results);
     }
 
-    /** Early semantics versions have no containers. */
     private Operation stored(Operation operation, NaiveAccess writer) {
-        if (operation instanceof Operation.Create c && c.mode() == CreateMode.CONTAINER && version < 3) {
-            return new Operation.Create(c.path(), c.data(), CreateMode.PERSISTENT, writer.stored(c.acl()));
-        }
         return operation.newAcl() == null ? operation : operation.withAcl(writer.stored(operation.newAcl()));
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Generates every kind of tree operation, on a few znodes and with ACLs over a few identities. */
 final class RandomOperations {
-    /** Seeds from this one on run at the newest semantics version, and include recipe operations. */
+    /** Seeds from this one on include recipe operations. */
     static final long RECIPES_SEED = 1_000_000;
 
     static final Identity ANNA = new Identity("digest", "anna:hash");

@@ -8,7 +8,6 @@ import static io.fluxkeeper.core.replica.RandomOperations.NEAR;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
@@ -26,7 +25,6 @@ import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree.Expiry;
@@ -111,20 +109,18 @@ final class RandomSequence {
     /** The requests and replies, for debugging. */
     private final List<String> trace = new ArrayList<>();
 
+    private final boolean hasRecipes;
+
     RandomSequence(long seed) {
         random = new SplittableRandom(seed);
         operations = new RandomOperations(random.split());
-        model.version = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : 4;
-        if (seed >= RandomOperations.RECIPES_SEED) {
-            model.version = SemanticsVersion.known();
-        }
-        model.enforced = model.version >= 4 && random.nextInt(4) > 0;
-        TreeMap<String, Long> settings = new TreeMap<>(
-                Map.of("semanticsVersion", (long) model.version, "ephemeralsMax", (long) NaivePeer.EPHEMERALS_MAX));
+        hasRecipes = seed >= RandomOperations.RECIPES_SEED;
+        model.enforced = random.nextInt(4) > 0;
+        TreeMap<String, Long> settings = new TreeMap<>(Map.of("ephemeralsMax", (long) NaivePeer.EPHEMERALS_MAX));
         if (model.enforced) {
             settings.put("enforceAcls", 1L);
         }
-        harness = new ReplicaHarness(EnsembleSettings.DEFAULT.with(settings)).leads();
+        harness = new ReplicaHarness(ReplicaHarness.SERVED.with(settings)).leads();
     }
 
     /** @return the error codes that occurred */
@@ -222,19 +218,16 @@ final class RandomSequence {
             wanted = new ArrayList<>(before);
             wanted.add(operations.rich(stamped));
         }
-        if (!client.inLine && model.version >= 4 && random.nextInt(6) == 0) {
+        if (!client.inLine && random.nextInt(6) == 0) {
             wanted = new ArrayList<>(multi ? wanted : List.of());
             wanted.add(0, operations.limits());
         }
-        if (!client.inLine && stamped && model.version >= SemanticsVersion.RECIPES && random.nextInt(3) > 0) {
+        if (!client.inLine && stamped && hasRecipes && random.nextInt(3) > 0) {
             wanted = new ArrayList<>(multi ? wanted : List.of());
             wanted.add(random.nextInt(wanted.size() + 1), recipe(client));
             multi = true;
         }
         multi |= !client.inLine && wanted.get(0) instanceof Operation.Check;
-        if (model.version < 4 && client.inLine && wanted.get(0) instanceof Operation.SetAcl) {
-            return; // before version 4, a ZooKeeper client may only repeat the current ACL
-        }
         ServerReply expected = model.whyNotLogged(wanted, client.who);
         if (expected == null || stamped) {
             logged();
@@ -449,18 +442,13 @@ final class RandomSequence {
         deliver(new Transaction.DeleteExpired(ZnodePath.of(path), atMillis));
     }
 
-    /** Raises the semantics version, or turns ACL enforcement on or off. */
+    /** Turns ACL enforcement on or off. */
     private void changeSettings() {
         subscribers.forEach(this::takeAll);
         TreeMap<String, Long> changes = new TreeMap<>();
         boolean enforced = model.enforced;
-        if (model.version < 4) {
-            model.version++;
-            changes.put("semanticsVersion", (long) model.version);
-        } else {
-            model.enforced = !enforced;
-            changes.put("enforceAcls", enforced ? 0L : 1L);
-        }
+        model.enforced = !enforced;
+        changes.put("enforceAcls", enforced ? 0L : 1L);
         logged();
         model.tree.events.clear();
         if (enforced != model.enforced) {

@@ -48,7 +48,6 @@ class RandomSequencesTest {
                             ErrorCode.NO_AUTH,
                             ErrorCode.QUOTA_EXCEEDED,
                             ErrorCode.INVALID_ACL,
-                            ErrorCode.UNIMPLEMENTED,
                             ErrorCode.BAD_ARGUMENTS);
         }
     }

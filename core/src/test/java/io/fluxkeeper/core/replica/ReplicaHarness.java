@@ -30,6 +30,7 @@ import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,6 +53,9 @@ public final class ReplicaHarness {
     public static final long LINK = 7;
     public static final int TICK_MILLIS = 100;
 
+    /** The newest semantics version, without enforced ACLs. */
+    public static final EnsembleSettings SERVED = at(SemanticsVersion.known());
+
     /** A client's reply handle. */
     public record Call(String name) implements ReplyHandle {
         @Override
@@ -70,59 +74,52 @@ public final class ReplicaHarness {
     public long nowMillis;
 
     public ReplicaHarness() {
-        this(EnsembleSettings.DEFAULT);
-    }
-
-    /** Raises the semantics version of a new ensemble, as a real server does. */
-    static ReplicaHarness raisingNew() {
-        return new ReplicaHarness(EnsembleSettings.DEFAULT, true);
+        this(SERVED);
     }
 
     public ReplicaHarness(EnsembleSettings settings) {
-        this(settings, false);
-    }
-
-    private ReplicaHarness(EnsembleSettings settings, boolean raisesNew) {
-        this(settings, raisesNew, ReplicaConfig.Bounds.DEFAULT);
+        this(settings, ReplicaConfig.Bounds.DEFAULT);
     }
 
     /** Creates a leader with this budget for unread responses. */
     public static ReplicaHarness withResponseBudget(long bytes) {
         ReplicaConfig.Bounds bounds = new ReplicaConfig.Bounds(
                 20_000, 10_000, 100, 1_000, 8 << 20, 1_000, 20, 0, 1 << 20, 64 << 20, bytes, 1 << 20);
-        return new ReplicaHarness(EnsembleSettings.DEFAULT, false, bounds).leads();
+        return new ReplicaHarness(SERVED, bounds).leads();
     }
 
     /** Creates a leader with the newest semantics version and ACLs enforced. */
     static ReplicaHarness withTreeOf(long treeBytesMax) {
         ReplicaConfig.Bounds bounds =
                 new ReplicaConfig.Bounds(20_000, 10_000, 100, 1_000, 8 << 20, 1_000, 20, 0, 1 << 20, treeBytesMax);
-        return new ReplicaHarness(newest(), false, bounds).leads();
+        return new ReplicaHarness(newest(), bounds).leads();
     }
 
     /** Creates a replica that has no leader yet, and on which read-only mode is enabled. */
     static ReplicaHarness withReadOnlyMode() {
-        return new ReplicaHarness(
-                EnsembleSettings.DEFAULT,
-                false,
-                ReplicaConfig.Bounds.DEFAULT,
-                new PeerAccess(false, false, true, true));
+        return withReadOnlyMode(SERVED);
     }
 
-    private ReplicaHarness(EnsembleSettings settings, boolean raisesNew, ReplicaConfig.Bounds bounds) {
-        this(settings, raisesNew, bounds, PeerAccess.DEFAULT);
+    public static ReplicaHarness withReadOnlyMode(EnsembleSettings settings) {
+        return new ReplicaHarness(settings, ReplicaConfig.Bounds.DEFAULT, new PeerAccess(false, false, true, true));
     }
 
-    private ReplicaHarness(
-            EnsembleSettings settings, boolean raisesNew, ReplicaConfig.Bounds bounds, PeerAccess access) {
-        this(settings, raisesNew, bounds, access, Map.of());
+    private ReplicaHarness(EnsembleSettings settings, ReplicaConfig.Bounds bounds) {
+        this(settings, bounds, PeerAccess.DEFAULT);
+    }
+
+    private ReplicaHarness(EnsembleSettings settings, ReplicaConfig.Bounds bounds, PeerAccess access) {
+        this(settings, bounds, access, Map.of());
     }
 
     /** A leader at the newest semantics version that knows its own address. */
     public static ReplicaHarness leadingAt(String address) {
-        return new ReplicaHarness(
-                        newest(), false, ReplicaConfig.Bounds.DEFAULT, PeerAccess.DEFAULT, Map.of(SELF, address))
+        return new ReplicaHarness(newest(), ReplicaConfig.Bounds.DEFAULT, PeerAccess.DEFAULT, Map.of(SELF, address))
                 .leads();
+    }
+
+    public static EnsembleSettings at(long semanticsVersion) {
+        return EnsembleSettings.DEFAULT.with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, semanticsVersion)));
     }
 
     private static EnsembleSettings newest() {
@@ -131,17 +128,14 @@ public final class ReplicaHarness {
     }
 
     private ReplicaHarness(
-            EnsembleSettings settings,
-            boolean raisesNew,
-            ReplicaConfig.Bounds bounds,
-            PeerAccess access,
-            Map<PeerId, String> addresses) {
+            EnsembleSettings settings, ReplicaConfig.Bounds bounds, PeerAccess access, Map<PeerId, String> addresses) {
+
         ensemble = new Ensemble(SELF, new TreeSet<>(Set.of(SELF, OTHER, new PeerId(3))), new TreeMap<>(addresses));
-        ReplicaConfig config = new ReplicaConfig(
-                ensemble, 1, TICK_MILLIS, bounds, "test", raisesNew, CheckpointBounds.DEFAULT, access);
+        ReplicaConfig config =
+                new ReplicaConfig(ensemble, 1, TICK_MILLIS, bounds, "test", CheckpointBounds.DEFAULT, access);
         state = new StateMachine(settings);
         replica = new Replica(config, broadcast, state, 0);
-        consensus(new Input.LinkUp(OTHER, LINK, settings.semanticsVersion()));
+        consensus(new Input.LinkUp(OTHER, LINK));
     }
 
     /** Sets the voter sets that consensus reports, and the voters that the member list asks for. */
@@ -182,13 +176,29 @@ public final class ReplicaHarness {
 
     /** Handles these inputs, ends the batch, and completes any follow-up work. */
     public ReplicaHarness drain(ReplicaInput... inputs) {
+        int first = effects.size();
         for (ReplicaInput input : inputs) {
             replica.handle(input, nowMillis, effects);
         }
         do {
             replica.endOfBatch(effects);
-        } while (replica.hasMoreToDo());
+        } while (readBlobs(effects.subList(first, effects.size())) || replica.hasMoreToDo());
         return this;
+    }
+
+    /** Answers the requested reads of blobs from the log, and returns whether there were any. */
+    private boolean readBlobs(List<ReplicaEffect> fresh) {
+        List<ReplicaEffect.ReadBlob> reads = fresh.stream()
+                .filter(ReplicaEffect.ReadBlob.class::isInstance)
+                .map(ReplicaEffect.ReadBlob.class::cast)
+                .toList();
+        fresh.removeIf(ReplicaEffect.ReadBlob.class::isInstance);
+        for (ReplicaEffect.ReadBlob read : reads) {
+            BlobRef blob = read.name();
+            System.arraycopy(broadcast.blobEntries.get(blob.zxid()), blob.at(), read.into(), 0, blob.length());
+            replica.handle(new ReplicaInput.BlobsRead(read.number()), nowMillis, effects);
+        }
+        return !reads.isEmpty();
     }
 
     public ReplicaHarness consensus(Input input) {
@@ -354,6 +364,7 @@ public final class ReplicaHarness {
     private static final class Broadcast implements AtomicBroadcast {
         final ArrayDeque<ReplicatedEntry> proposed = new ArrayDeque<>();
         final Map<Long, Zxid> readIndexes = new HashMap<>();
+        final Map<Long, byte[]> blobEntries = new HashMap<>();
         Effect.Status status = new Effect.Status(Role.LOOKING, Membership.FOUNDED, EPOCH, null, 0, false, null);
         Consumer<Effects> next = to -> {};
         long batches;
@@ -372,6 +383,9 @@ public final class ReplicaHarness {
 
         ReplicatedEntry entry(Zxid zxid, byte[] payload) {
             ReplicatedEntry entry = ReplicatedEntry.after(previous, chain, zxid, payload);
+            if (payload.length > BlobRef.LENGTH_MIN) {
+                blobEntries.put(zxid.value(), payload);
+            }
             previous = zxid;
             chain = entry.chain();
             return entry;

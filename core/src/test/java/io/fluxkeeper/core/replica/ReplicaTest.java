@@ -51,7 +51,7 @@ class ReplicaTest {
                     new ReplicaConfig.Bounds(1, 1, WAIT_TICKS, 1, 1 << 20, 100, 20, 0, 1 << 20, TREE_BYTES_MAX),
                     "test"),
             broadcast,
-            new StateMachine(),
+            new StateMachine(ReplicaHarness.SERVED),
             0);
 
     private record Handle(int number) implements ReplyHandle {
@@ -277,11 +277,14 @@ class ReplicaTest {
         ask(create("/small", new WriteStamp(session, 1, 0)));
         ask(set("/small", 200, null));
         assertThat(replica.healthWarning()).isNull();
-        for (int i = 0; replica.treeBytes() < TREE_BYTES_MAX - 50_000; i++) {
-            ask(new ClientRequest.Create("/" + i, new byte[30_000], CreateMode.PERSISTENT, null, null));
+        ask(create("/last", null));
+        for (int i = 0; replica.treeBytes() < TREE_BYTES_MAX - 400 && i < 10_000; i++) {
+            int bytes = replica.treeBytes() < TREE_BYTES_MAX - 5_000 ? 500 : 0; // larger values are not in the heap
+            ask(new ClientRequest.Create("/" + i, new byte[bytes], CreateMode.PERSISTENT, null, null));
         }
-        ask(new ClientRequest.Create("/large", new byte[1_000], CreateMode.PERSISTENT, null, null));
-        ask(set("/large", 1_000 + (int) (TREE_BYTES_MAX - replica.treeBytes()), null));
+        for (int bytes = 1; replica.treeBytes() < TREE_BYTES_MAX && bytes < 500; bytes++) {
+            ask(set("/last", bytes, null));
+        }
         long full = replica.treeBytes();
         assertThat(full).isEqualTo(TREE_BYTES_MAX);
         assertThat(replica.healthWarning()).contains("replica.treeBytesMax");
@@ -296,7 +299,7 @@ class ReplicaTest {
                 "/a", new byte[1], CreateMode.PERSISTENT, null, new WriteStamp(session, 2, 0)));
         assertRefused(refused, ErrorCode.TREE_FULL, why);
         assertThat(full).isEqualTo(replica.treeBytes());
-        assertThat(ask(new ClientRequest.Delete(ZnodePath.of("/large"), -1, new WriteStamp(session, 3, 0))))
+        assertThat(ask(new ClientRequest.Delete(ZnodePath.of("/last"), -1, new WriteStamp(session, 3, 0))))
                 .as("the rejected write consumed its cxid, so this one follows without a gap")
                 .isInstanceOf(ServerReply.Deleted.class);
 
@@ -468,7 +471,7 @@ class ReplicaTest {
         assertThat(ask(create("/a", new WriteStamp(session, 1, 0)))).isNull();
         broadcast.stand(FakeBroadcast.LOOKING);
         input(tick());
-        StateHarness leaders = new StateHarness();
+        StateHarness leaders = new StateHarness(new StateMachine(ReplicaHarness.SERVED));
         assertThat(leaders.open()).isEqualTo(session);
         ServerReply executed =
                 leaders.write(session, 1, 0, StateHarness.create("/a")).reply();

@@ -18,6 +18,7 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.CheckpointBounds;
+import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -61,29 +62,28 @@ public final class SinglePeerOnDisk {
     private final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
 
     SinglePeerOnDisk(FaultyFiles files, boolean acceptLoss) throws IOException {
-        this(files, acceptLoss, SemanticsVersion.known(), 0);
+        this(files, acceptLoss, 0);
     }
 
-    /** @param knows the newest semantics version that the peer supports, and bootstraps with */
-    public SinglePeerOnDisk(FaultyFiles files, boolean acceptLoss, int knows, long cacheBytes) throws IOException {
-        this(files, acceptLoss, knows, cacheBytes, CheckpointBounds.DEFAULT);
+    public SinglePeerOnDisk(FaultyFiles files, boolean acceptLoss, long cacheBytes) throws IOException {
+        this(files, acceptLoss, cacheBytes, CheckpointBounds.DEFAULT);
     }
 
-    SinglePeerOnDisk(FaultyFiles files, boolean acceptLoss, int knows, long cacheBytes, CheckpointBounds folds)
+    SinglePeerOnDisk(FaultyFiles files, boolean acceptLoss, long cacheBytes, CheckpointBounds folds)
             throws IOException {
         // Without an undo log, an overwritten blob soon becomes garbage.
-        this(files, acceptLoss, knows, cacheBytes, folds, Map.of(SettingDefinition.UNDO_MILLIS, 0L));
+        this(files, acceptLoss, cacheBytes, folds, Map.of(SettingDefinition.UNDO_MILLIS, 0L));
     }
 
     SinglePeerOnDisk(
             FaultyFiles files,
             boolean acceptLoss,
-            int knows,
             long cacheBytes,
             CheckpointBounds folds,
             Map<String, Long> undoSettings)
             throws IOException {
         this.files = files;
+        int knows = SemanticsVersion.known();
         Map<String, Long> settings = new TreeMap<>(EnsembleSettings.DEFAULT.byName());
         settings.put("changeLogCountMax", 16L);
         Map<String, Long> raised = EnsembleSettings.ofNames(settings)
@@ -110,8 +110,8 @@ public final class SinglePeerOnDisk {
                         Checkpointer.FLUSH_MILLIS,
                         ReplicaConfig.Bounds.DEFAULT.withValueCache(cacheBytes),
                         "test",
-                        false,
-                        folds),
+                        folds,
+                        PeerAccess.DEFAULT),
                 new Zab(ensemble, ZabTiming.DEFAULT, recovered.log(), ZabLimits.DEFAULT.withHistory(0, 0, 1 << 20), 77),
                 recovered.state(),
                 recovered.lastBatch(),

@@ -33,7 +33,7 @@ class SnapshotLoadTest {
     private static final long INSTALL_BATCH = 100;
 
     private final ReplicaHarness peer = new ReplicaHarness().follows();
-    private final StateHarness leader = new StateHarness();
+    private final StateHarness leader = new StateHarness(new StateMachine(ReplicaHarness.SERVED));
     private Input.SnapshotFetched snapshot;
 
     @BeforeEach

@@ -2,7 +2,6 @@ package io.fluxkeeper.core.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
@@ -94,9 +93,7 @@ final class TwinServices {
         operations = new RandomOperations(random.split());
         hasQuotas = random.nextBoolean();
         hasRecipes = seed >= RandomOperations.RECIPES_SEED;
-        long version = hasRecipes ? SemanticsVersion.known() : SemanticsVersion.ACCESS_CONTROL;
-        EnsembleSettings settings =
-                EnsembleSettings.DEFAULT.with(new TreeMap<>(Map.of("semanticsVersion", version, "enforceAcls", 1L)));
+        EnsembleSettings settings = ReplicaHarness.SERVED.with(new TreeMap<>(Map.of("enforceAcls", 1L)));
         for (int i = 0; i < 2; i++) {
             peers.add(new ReplicaHarness(settings).leads());
         }

@@ -2,7 +2,6 @@ package io.fluxkeeper.core.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.admission.PathLimits;
 import io.fluxkeeper.core.consensus.Effect;
@@ -15,7 +14,6 @@ import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
-import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
@@ -315,7 +313,7 @@ class WriteAdmissionTest {
 
     @Test
     void oneConnectionOrAddressCannotExhaustTheSessionLimit() {
-        peer = new ReplicaHarness(EnsembleSettings.DEFAULT.with(new TreeMap<>(Map.of("sessionsMax", 160L)))).leads();
+        peer = new ReplicaHarness(ReplicaHarness.SERVED.with(new TreeMap<>(Map.of("sessionsMax", 160L)))).leads();
         Client greedy = new Client();
         IntStream.range(0, 200).forEach(i -> greedy.open());
         assertThat(peer.state().sessionCount()).isEqualTo(140);
@@ -363,32 +361,6 @@ class WriteAdmissionTest {
         assertThat(last).isEqualTo(ErrorCode.TREE_FULL);
         assertThat(peer.state().treeBytes()).isLessThan(TREE_BYTES / 8 * 5);
         assertThat(new Client().open()).isNull();
-    }
-
-    @Test
-    void beforeTheEvictionVersionRepliesAreBoundedAndSmallWritesSucceed() {
-        long version = SemanticsVersion.REPLY_EVICTION - 1;
-        peer = new ReplicaHarness(
-                        EnsembleSettings.DEFAULT.with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, version))))
-                .leads();
-        Operation refused = create("/" + "a".repeat(16_000) + "/orphan");
-        Client offender = new Client();
-        offender.acknowledges = false;
-        ErrorCode last = null;
-        for (int i = 0; i < 2_000 && last != ErrorCode.TOO_BUSY; i++) {
-            last = (i % 50 == 0 ? offender.opened() : offender).write(refused);
-        }
-
-        assertThat(last).isEqualTo(ErrorCode.TOO_BUSY);
-        assertThat(peer.state().replyBytes())
-                .isLessThan(MemoryBudgets.ofThisJvm().unevictedReplies() + 1_024);
-        assertThat(peer.asked(ReplicaEffect.Warning.class))
-                .singleElement()
-                .asString()
-                .contains("semanticsVersion=6");
-        Client bystander = new Client().opened();
-        assertThat(bystander.write(create("/a"))).isNull();
-        assertThat(bystander.write(ephemeral("/a/lock-"))).isNull();
     }
 
     @Test

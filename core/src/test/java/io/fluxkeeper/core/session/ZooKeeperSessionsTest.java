@@ -2,7 +2,6 @@ package io.fluxkeeper.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -41,14 +40,11 @@ class ZooKeeperSessionsTest {
         byte[] key = ZooKeeperSessions.keyFor(taken.id(), passwordOf(ID));
         assertThat(taken.hasPassword(key)).isTrue();
         for (byte[] password : List.of(passwordOf(ID), key)) {
-            assertThat(taken.hasPassword(SessionKeys.keysForAttach(password, List.of(), SemanticsVersion.known())))
+            assertThat(taken.hasPassword(SessionKeys.keysForAttach(password, List.of())))
                     .isFalse();
         }
         Session ordinary = new SessionTable(EnsembleSettings.DEFAULT)
-                .opened(
-                        new Zxid(ID),
-                        10_000,
-                        SessionKeys.keyForOpen(new byte[16], List.of(), SemanticsVersion.known()));
+                .opened(new Zxid(ID), 10_000, SessionKeys.keyForOpen(new byte[16], List.of()));
         assertThat(ordinary.hasPassword(key)).isFalse();
     }
 

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.simulation;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -66,9 +65,7 @@ final class Corruption {
     }
 
     void run() {
-        if (simulation.peers().stream()
-                .anyMatch(peer ->
-                        peer.knows() < SemanticsVersion.REPAIR || peer.disk().membership() != Membership.FOUNDED)) {
+        if (simulation.peers().stream().anyMatch(peer -> peer.disk().membership() != Membership.FOUNDED)) {
             return;
         }
         quietFrom = 0;

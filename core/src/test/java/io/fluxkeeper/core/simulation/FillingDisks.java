@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
@@ -94,11 +93,6 @@ final class FillingDisks {
     FillingDisks(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 103);
-    }
-
-    /** Each version of the undo log's rules gets its share of the runs. */
-    static int semanticsVersionOf(long seed) {
-        return SemanticsVersion.UNDO + (int) (seed % (SemanticsVersion.known() - SemanticsVersion.UNDO + 1));
     }
 
     /** In the other runs, large segments or a long change log may keep the blobs that the undo log releases. */

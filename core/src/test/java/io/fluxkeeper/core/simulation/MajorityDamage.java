@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Membership;
@@ -137,7 +136,6 @@ final class MajorityDamage {
     private List<SimulatedPeer> targets() {
         List<VoterSet> sets = simulation.writtenMembers().voterSets();
         return simulation.peers().stream()
-                .filter(peer -> simulation.operator().knows(peer.id) >= SemanticsVersion.REPAIR)
                 .filter(peer -> sets.stream().allMatch(set -> set.peers().contains(peer.id)))
                 .toList();
     }

@@ -34,7 +34,10 @@ final class ObservedBroadcast implements AtomicBroadcast {
 
     @Override
     public @Nullable Zxid propose(byte[] payload, Effects effects) {
-        Zxid zxid = observed.propose(payload, new Tap(effects));
+        boolean old = simulation.has(Scenario.UPGRADES) && availability() == Availability.READY;
+        Zxid zxid = observed.propose(
+                old ? simulation.operator().oldLog().insteadOf(payload, simulation.model()) : payload,
+                new Tap(effects));
         if (zxid != null && members() != null) {
             simulation.checkers().proposed(self, zxid, members());
         }

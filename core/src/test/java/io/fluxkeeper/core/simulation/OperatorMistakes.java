@@ -51,11 +51,8 @@ final class OperatorMistakes {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 37);
         this.atWork = simulation.has(Scenario.OPERATOR_MISTAKES);
-        // A restored peer never joins an existing ensemble, and the first release cannot grow one safely.
-        if (atWork
-                && seed % BEGINS_ALONE == 0
-                && !simulation.has(Scenario.RESTORES)
-                && !simulation.has(Scenario.UPGRADES)) {
+        // A restored peer never joins an existing ensemble.
+        if (atWork && seed % BEGINS_ALONE == 0 && !simulation.has(Scenario.RESTORES)) {
             PeerId first = new PeerId(1);
             wrongLines.put(first, new TreeSet<>(List.of(first)));
         }
@@ -169,10 +166,7 @@ final class OperatorMistakes {
      * directory and an incomplete list it would bootstrap a new ensemble.
      */
     private void startAgain(SimulatedPeer peer) {
-        if (!peer.isUp()
-                || peer.isDamaged()
-                || peer.disk().membership() != Membership.FOUNDED
-                || !simulation.operator().isUpgraded(peer.id)) {
+        if (!peer.isUp() || peer.isDamaged() || peer.disk().membership() != Membership.FOUNDED) {
             return;
         }
         simulation.faults().restart(peer.id, 1 + random.nextInt(4));
@@ -202,7 +196,6 @@ final class OperatorMistakes {
     private boolean restoreBackup(SimulatedPeer peer) {
         SimulatedDisk.Copy backup = backups.get(peer.id);
         if (backup == null
-                || !simulation.ids().stream().allMatch(simulation.operator()::isUpgraded)
                 || decidesAlone(peer.id, backup)
                 || !peer.isUp()
                 || !simulation.faults().othersAreSound(peer)) {

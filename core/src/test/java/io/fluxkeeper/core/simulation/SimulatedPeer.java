@@ -10,8 +10,6 @@ import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.membership.MembershipReport;
-import io.fluxkeeper.core.consensus.paxos.PaxosMessage;
-import io.fluxkeeper.core.consensus.zab.ZabMessage;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.protocol.RecipeRequest;
@@ -21,7 +19,6 @@ import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.replica.contract.ReplicaMessage;
 import io.fluxkeeper.core.replica.contract.ReplicaView;
 import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.core.simulation.check.Violation;
@@ -239,7 +236,6 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
                         Simulation.TICK,
                         bounds,
                         "simulated",
-                        false,
                         simulation.hasBusyStores() ? LargeValues.FOLDS : CheckpointBounds.DEFAULT,
                         new PeerAccess(false, false, true, simulation.hasRecipes())),
                 new ObservedBroadcast(simulation.newBroadcast(ensemble, recovered.log()), simulation, id),
@@ -631,9 +627,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         if (before != null) {
             input(new Input.LinkDown(peer, before));
         }
-        int theyKnow = simulation.peer(peer).knows();
-        boolean greets = Math.min(knows, theyKnow) > SemanticsVersion.FOUNDING;
-        input(new Input.LinkUp(peer, link, theyKnow, greets));
+        input(new Input.LinkUp(peer, link, simulation.peer(peer).knows()));
     }
 
     @Override
@@ -669,25 +663,14 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         if (knows == SemanticsVersion.known() || payload.length == 0) {
             return;
         }
-        Transaction.Body body = TransactionCodec.decode(payload).body();
-        boolean isNew = TransactionCodec.isNew(payload)
-                ? TransactionCodec.semanticsVersionOf(payload) > knows
-                : body instanceof Transaction.Write write
-                        && !write.knownTo(knows).equals(write);
-        if (isNew) {
+        if (TransactionCodec.semanticsVersionOf(payload) > knows) {
+            Transaction.Body body = TransactionCodec.decode(payload).body();
             throw new Violation("nothing unknown in the log", "%s got %s and knows version %s", id, body, knows);
         }
     }
 
     @Override
     public void received(PeerId from, long link, PeerMessage message) {
-        if (message instanceof ReplicaMessage.ForwardedRequest request) {
-            requireKnown(request.payload());
-        }
-        boolean report = message instanceof ZabMessage.Stored || message instanceof PaxosMessage.Stored;
-        if (report && knows < SemanticsVersion.EARLY_COMMIT) {
-            throw new Violation("no unknown messages", "%s cannot read %s from %s", id, message, from);
-        }
         input(new Input.Received(from, link, message));
     }
 

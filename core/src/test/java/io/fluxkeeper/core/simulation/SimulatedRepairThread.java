@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.repair.RepairDirectory;
@@ -50,7 +49,7 @@ final class SimulatedRepairThread implements RepairPolicy.Peer {
         SortedMap<PeerId, RepairSource> sources = new TreeMap<>();
         linked.stream()
                 .map(simulation::peer)
-                .filter(other -> other.isUp() && !other.isPaused() && other.knows() >= SemanticsVersion.REPAIR)
+                .filter(other -> other.isUp() && !other.isPaused())
                 .forEach(other -> sources.put(other.id, sourceOf(other)));
         return sources;
     }
@@ -71,10 +70,9 @@ final class SimulatedRepairThread implements RepairPolicy.Peer {
         return peer.applied();
     }
 
-    /** A release that cannot repair itself only waits for a leader, as if it had one. */
     @Override
     public boolean hasLeader() {
-        return peer.view().status().leader() != null || peer.knows() < SemanticsVersion.REPAIR;
+        return peer.view().status().leader() != null;
     }
 
     @Override

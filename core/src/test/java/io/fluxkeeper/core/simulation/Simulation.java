@@ -42,6 +42,7 @@ import io.fluxkeeper.core.simulation.check.OnlyVotersLead;
 import io.fluxkeeper.core.simulation.check.ParentCounts;
 import io.fluxkeeper.core.simulation.check.PastPages;
 import io.fluxkeeper.core.simulation.check.QueueBounds;
+import io.fluxkeeper.core.simulation.check.RaisedBeforeServing;
 import io.fluxkeeper.core.simulation.check.ReadIndexCoverage;
 import io.fluxkeeper.core.simulation.check.Reads;
 import io.fluxkeeper.core.simulation.check.RealTimeOrder;
@@ -209,6 +210,7 @@ final class Simulation {
                 oneLeader,
                 new OnePromise(disks),
                 new OnlyVotersLead(),
+                new RaisedBeforeServing(model),
                 new WriteOutcomes(model),
                 new RealTimeOrder(),
                 new ReadIndexCoverage(),

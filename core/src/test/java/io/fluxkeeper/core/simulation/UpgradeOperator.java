@@ -18,11 +18,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Simulates rolling upgrades and occasional downgrades, requests the newest semantics version until it is enabled, and
- * then changes settings. In all other runs, every peer has the newest release, the newest semantics version applies
- * from the start, and settings do not change.
+ * Starts the ensemble from an {@link OldLog}, simulates rolling upgrades from the last release and occasional downgrades, requests the
+ * newest semantics version until it is enabled, and then changes settings. In all other runs, every peer has the newest release, the
+ * newest semantics version applies from the start, and settings do not change.
  */
 final class UpgradeOperator {
+    private static final int PREVIOUS = SemanticsVersion.OLDEST_SERVED;
     private static final int NEWEST = SemanticsVersion.known();
 
     /** Ticks without a response after which the operator tries another peer. */
@@ -39,6 +40,7 @@ final class UpgradeOperator {
     private final Simulation simulation;
     private final SplittableRandom random;
     private final boolean atWork;
+    private final OldLog oldLog;
     private final TreeMap<PeerId, Integer> programs = new TreeMap<>();
     private long askedAtTick = -PATIENCE_TICKS;
     private long lastAsked;
@@ -57,6 +59,7 @@ final class UpgradeOperator {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 31);
         this.atWork = simulation.has(Scenario.UPGRADES);
+        this.oldLog = new OldLog(random.split());
     }
 
     /** Whether peers run different releases in this run. */
@@ -66,12 +69,7 @@ final class UpgradeOperator {
 
     /** The newest semantics version that the peer's release supports, as of its next start if it is down. */
     int knows(PeerId peer) {
-        return atWork ? programs.getOrDefault(peer, SemanticsVersion.FOUNDING) : NEWEST;
-    }
-
-    /** Whether that peer runs the newest release. */
-    boolean isUpgraded(PeerId peer) {
-        return knows(peer) == NEWEST;
+        return atWork ? programs.getOrDefault(peer, PREVIOUS) : NEWEST;
     }
 
     /** Whether the operator knows that the newest semantics version applies, so that its features can be used. */
@@ -86,10 +84,11 @@ final class UpgradeOperator {
 
     /** The ensemble's initial semantics version. */
     int foundingVersion() {
-        if (simulation.scenarios().fillsDisks()) {
-            return FillingDisks.semanticsVersionOf(simulation.scenarios().baseSeed());
-        }
-        return atWork ? SemanticsVersion.FOUNDING : NEWEST;
+        return atWork ? oldLog.version() : NEWEST;
+    }
+
+    OldLog oldLog() {
+        return oldLog;
     }
 
     /** Upgrades a peer whose release was too old to open its data directory. */
@@ -114,9 +113,9 @@ final class UpgradeOperator {
         }
     }
 
-    /** The first release cannot join after the raise or a restore, and the other peers ask for its upgrade. */
+    /** The last release cannot join after the raise, and the other peers ask for its upgrade. */
     void upgradeRejectedPeers() {
-        if (raised || simulation.has(Scenario.RESTORES)) {
+        if (raised) {
             end();
         }
     }
@@ -124,10 +123,8 @@ final class UpgradeOperator {
     private void replaceOne() {
         List<SimulatedPeer> all = simulation.peers();
         SimulatedPeer peer = all.get(random.nextInt(all.size()));
-        int next = random.nextInt(5) == 0 ? SemanticsVersion.FOUNDING : NEWEST;
-        // The first release counts quorums in its own flag and cannot detect a rollback.
-        boolean unsafe = next != NEWEST && simulation.mistakes().hasBegun();
-        if (peer.isUp() && next != knows(peer.id) && !unsafe) {
+        int next = random.nextInt(5) == 0 ? PREVIOUS : NEWEST;
+        if (peer.isUp() && next != knows(peer.id)) {
             simulation.faults().crash(peer.id, false);
             programs.put(peer.id, next);
         }

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -32,8 +33,8 @@ class AccessDetailsTest {
 
         Scene(@Nullable List<Acl> ofParent, @Nullable List<Acl> ofZnode, List<Identity> who, long enforced) {
             this.who = who;
-            harness.apply(new Transaction.ChangeSettings(new TreeMap<>(Map.of(
-                    SemanticsVersion.SETTING, (long) SemanticsVersion.ACCESS_CONTROL, "enforceAcls", enforced))));
+            harness.apply(new Transaction.ChangeSettings(new TreeMap<>(
+                    Map.of(SemanticsVersion.SETTING, (long) Rule.ACCESS_CONTROL.since(), "enforceAcls", enforced))));
             write(List.of(Identity.SUPER), create(PARENT.value(), ofParent));
             write(List.of(Identity.SUPER), create(ZNODE.value(), ofZnode));
         }

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.store.StateChange;
@@ -28,7 +29,7 @@ class BlockPlaceholderTest {
 
     private static EnsembleSettings withSmallLogs() {
         Map<String, Long> settings = EnsembleSettings.DEFAULT
-                .with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.BLOCK_PLACEHOLDERS)))
+                .with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) Rule.BLOCK_PLACEHOLDERS.since())))
                 .byName();
         settings.put("changeLogBytesMax", 64L << 10);
         settings.put(SettingDefinition.UNDO_BYTES_MAX, 32L << 10);

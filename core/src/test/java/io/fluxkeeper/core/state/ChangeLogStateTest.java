@@ -10,6 +10,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
@@ -109,7 +110,7 @@ class ChangeLogStateTest {
                 for (StateHarness peer : List.of(always, restarted)) {
                     if (i == raisedAt) {
                         peer.apply(new Transaction.ChangeSettings(new TreeMap<>(
-                                Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.HISTORY_IN_CHANGES))));
+                                Map.of(SemanticsVersion.SETTING, (long) Rule.HISTORY_IN_CHANGES.since()))));
                     }
                     peer.write(operation(i));
                 }
@@ -124,8 +125,8 @@ class ChangeLogStateTest {
     @Test
     void rowFormatIsUnchangedBeforeTheHistoryHashVersion() {
         StateHarness raised = new StateHarness(new StateMachine(keeping(64)));
-        for (int version : new int[] {SemanticsVersion.HISTORY_IN_CHANGES - 1, SemanticsVersion.HISTORY_IN_CHANGES}) {
-            StateHarness peer = version < SemanticsVersion.HISTORY_IN_CHANGES ? harness : raised;
+        for (int version : new int[] {Rule.HISTORY_IN_CHANGES.since() - 1, Rule.HISTORY_IN_CHANGES.since()}) {
+            StateHarness peer = version < Rule.HISTORY_IN_CHANGES.since() ? harness : raised;
             peer.apply(new Transaction.ChangeSettings(new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) version))));
             peer.write(create("/a"));
         }

@@ -11,6 +11,7 @@ import io.fluxkeeper.core.protocol.ReadOperation;
 import io.fluxkeeper.core.protocol.ReadResult;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -33,7 +34,7 @@ class CombinedReadsTest {
     @BeforeEach
     void aZnodeWithThreeChildrenOneOfThemClosed() {
         harness.apply(new Transaction.ChangeSettings(new TreeMap<>(
-                Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.ACCESS_CONTROL, "enforceAcls", 1L))));
+                Map.of(SemanticsVersion.SETTING, (long) Rule.ACCESS_CONTROL.since(), "enforceAcls", 1L))));
         harness.write(new Operation.Create("/a", null, CreateMode.PERSISTENT, null));
         harness.write(new Operation.Create("/a/closed", new byte[5], CreateMode.PERSISTENT, CLOSED));
         harness.write(new Operation.Create("/a/long", new byte[BYTES_MAX + 1], CreateMode.PERSISTENT, null));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
@@ -32,7 +33,7 @@ class ContainersTest {
 
     private static void raise(StateHarness harness) {
         harness.apply(new Transaction.ChangeSettings(
-                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.CONTAINERS))));
+                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) Rule.CONTAINERS.since()))));
     }
 
     private List<String> left() {

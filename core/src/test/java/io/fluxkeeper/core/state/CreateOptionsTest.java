@@ -39,8 +39,8 @@ class CreateOptionsTest {
 
     @BeforeEach
     void aclsCount() {
-        harness.apply(new Transaction.ChangeSettings(new TreeMap<>(
-                Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.CREATE_OPTIONS, "enforceAcls", 1L))));
+        harness.apply(new Transaction.ChangeSettings(
+                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known(), "enforceAcls", 1L))));
     }
 
     private static Operation.Create create(String path, @Nullable List<Acl> acl, CreateOption... options) {

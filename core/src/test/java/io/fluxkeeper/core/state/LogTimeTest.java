@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ class LogTimeTest {
 
     @Test
     void logTimeHoldsStillIfTheClockIsSlightlyBehind() {
-        raise(SemanticsVersion.TIME_FOLLOWS_CLOCK);
+        raise(Rule.TIME_FOLLOWS_CLOCK.since());
         assertThat(timeOfWriteAt(NOW)).isEqualTo(NOW);
         assertThat(timeOfWriteAt(NOW - LogTime.BEHIND_MILLIS_MAX)).isEqualTo(NOW);
         assertThat(timeOfWriteAt(NOW + 5)).isEqualTo(NOW + 5);
@@ -43,14 +44,14 @@ class LogTimeTest {
 
     @Test
     void logTimeRecoversAfterAClockThatWasFarAhead() {
-        raise(SemanticsVersion.TIME_FOLLOWS_CLOCK);
+        raise(Rule.TIME_FOLLOWS_CLOCK.since());
         assertThat(timeOfWriteAt(NOW + TEN_YEARS)).isEqualTo(NOW + TEN_YEARS);
         assertThat(timeOfWriteAt(NOW)).isEqualTo(NOW);
     }
 
     @Test
     void logTimeNeverGoesBackUnderOlderSemanticsVersions() {
-        raise(SemanticsVersion.CONTAINERS);
+        raise(Rule.CONTAINERS.since());
         timeOfWriteAt(NOW + TEN_YEARS);
         assertThat(timeOfWriteAt(NOW)).isEqualTo(NOW + TEN_YEARS);
     }

@@ -15,6 +15,7 @@ import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.journal.TestJournal;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
@@ -162,7 +163,7 @@ class PaxosRecoveryTest {
     @CsvSource({"0, 4", "4, 5", "6, 4"})
     void losingTheOldestSegmentsWithUndecidedVotesCostsTheVote(int laterVote, int lostVote) throws IOException {
         // From this version on, the sync marker records the highest vote.
-        loseTheSegmentsWithFiveVotes(SemanticsVersion.DATA_SUFFIX, laterVote);
+        loseTheSegmentsWithFiveVotes(Rule.DATA_SUFFIX.since(), laterVote);
 
         try (Peer peer = start()) {
             assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);

@@ -28,8 +28,8 @@ class PreviousValueTest {
 
     @BeforeEach
     void aclsCount() {
-        harness.apply(new Transaction.ChangeSettings(new TreeMap<>(
-                Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.PREVIOUS_VALUES, "enforceAcls", 1L))));
+        harness.apply(new Transaction.ChangeSettings(
+                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known(), "enforceAcls", 1L))));
         harness.write(StateHarness.create("/a")); // its data is "x"
     }
 

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.tree.NaiveTree;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -45,7 +46,7 @@ class QuotaModelTest {
     void quotaUsageAndRejectionsMatchTheReferenceModel(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         harness.apply(new Transaction.ChangeSettings(
-                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.QUOTAS))));
+                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) Rule.QUOTAS.since()))));
         for (int i = 0; i < TRANSACTIONS; i++) {
             List<Operation> operations = new ArrayList<>();
             for (int left = random.nextInt(3) == 0 ? 1 + random.nextInt(12) : 1; left > 0; left--) {

@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -33,7 +34,7 @@ class QuotaTest {
 
     @BeforeEach
     void start() {
-        raise(SemanticsVersion.QUOTAS, 1);
+        raise(Rule.QUOTAS.since(), 1);
         succeed(create("/app", "12345"), create("/zookeeper/quota/app", null));
     }
 

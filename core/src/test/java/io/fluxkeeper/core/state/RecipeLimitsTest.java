@@ -18,6 +18,7 @@ import io.fluxkeeper.core.protocol.RecipeOperation.Disposition;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.write.RecipeChecks;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.tree.QueueScan;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -50,7 +51,7 @@ class RecipeLimitsTest {
     @BeforeEach
     void start() {
         harness.apply(new Transaction.ChangeSettings(
-                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.RECIPES, "enforceAcls", 1L))));
+                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) Rule.RECIPES.since(), "enforceAcls", 1L))));
         session = harness.open();
     }
 

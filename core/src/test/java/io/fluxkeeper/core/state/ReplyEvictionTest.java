@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteReplyCodec;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.session.RecordedReplies;
 import io.fluxkeeper.core.session.SettingDefinition;
 import java.io.IOException;
@@ -31,7 +32,7 @@ class ReplyEvictionTest {
     private static void raise(StateHarness peer) {
         peer.apply(new Transaction.ChangeSettings(new TreeMap<>(Map.of(
                 SemanticsVersion.SETTING,
-                (long) SemanticsVersion.REPLY_EVICTION,
+                (long) Rule.REPLY_EVICTION.since(),
                 SettingDefinition.REPLY_BYTES_TOTAL_MAX,
                 LIMIT))));
     }

@@ -32,8 +32,8 @@ class SubtreeDeletionTest {
 
     @BeforeEach
     void aclsCount() {
-        harness.apply(new Transaction.ChangeSettings(new TreeMap<>(
-                Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.SUBTREE_DELETION, "enforceAcls", 1L))));
+        harness.apply(new Transaction.ChangeSettings(
+                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known(), "enforceAcls", 1L))));
     }
 
     private static Operation delete(String path, boolean whole) {

@@ -26,7 +26,7 @@ class TimeToLiveTest {
     @BeforeEach
     void createdAtOneSecondForFive() {
         harness.apply(new Transaction.ChangeSettings(
-                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.TTL))));
+                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()))));
         write(new Operation.Create(A.value(), new byte[] {1}, CreateMode.PERSISTENT, null, 5_000L));
     }
 

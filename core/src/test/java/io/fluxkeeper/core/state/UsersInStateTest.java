@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -31,7 +32,10 @@ class UsersInStateTest {
 
     private ServerReply raise() {
         return harness.apply(new Transaction.ChangeSettings(new TreeMap<>(Map.of(
-                        SemanticsVersion.SETTING, (long) SemanticsVersion.USERS, SettingDefinition.ENFORCE_ACLS, 1L))))
+                        SemanticsVersion.SETTING,
+                        (long) Rule.RESERVED_PATHS.since(),
+                        SettingDefinition.ENFORCE_ACLS,
+                        1L))))
                 .reply();
     }
 

@@ -30,8 +30,8 @@ class WhenTest {
 
     @BeforeEach
     void aZnodeThatWasSetOnce() {
-        harness.apply(new Transaction.ChangeSettings(new TreeMap<>(
-                Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.CONDITIONS, "enforceAcls", 1L))));
+        harness.apply(new Transaction.ChangeSettings(
+                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known(), "enforceAcls", 1L))));
         harness.write(StateHarness.create("/a"));
         harness.write(StateHarness.set("/a", "now", -1));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.znode.Identity;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,10 +48,10 @@ class AuthorTest {
 
     @Test
     void onlyRecordsOfVersion9HaveAnAuthorAndTheySurviveARestart() throws IOException {
-        UndoHarness peer = new UndoHarness(SemanticsVersion.RESTORE_POINTS, 0);
+        UndoHarness peer = new UndoHarness(Rule.RESTORE_POINTS.since(), 0);
         peer.put("/a", "1");
         peer.put("/a", "2");
-        peer.set(SemanticsVersion.SETTING, SemanticsVersion.UNDO_AUTHORS);
+        peer.set(SemanticsVersion.SETTING, Rule.UNDO_AUTHORS.since());
         peer.delete("/a");
         peer.checkpoint();
 

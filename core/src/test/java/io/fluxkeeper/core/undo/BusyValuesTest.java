@@ -7,6 +7,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.TimelineQuery;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodeData;
@@ -27,7 +28,7 @@ class BusyValuesTest {
     private static final String LARGE = "x".repeat(500);
 
     private final Map<SessionId, Long> cxids = new HashMap<>();
-    private UndoHarness peer = new UndoHarness(SemanticsVersion.FAIR_BUSY_VALUES, 0);
+    private UndoHarness peer = new UndoHarness(Rule.FAIR_BUSY_VALUES.since(), 0);
 
     private PointInTime put(SessionId session, String path, String text) {
         long cxid = cxids.merge(session, 1L, Long::sum);
@@ -94,7 +95,7 @@ class BusyValuesTest {
 
     @Test
     void version8LosesIt() {
-        peer = new UndoHarness(SemanticsVersion.RESTORE_POINTS, 0);
+        peer = new UndoHarness(Rule.RESTORE_POINTS.since(), 0);
 
         assertThat(beforeAReset(1)).containsExactly("/counter=NOT_KEPT");
     }
@@ -150,10 +151,10 @@ class BusyValuesTest {
 
     @Test
     void aRestartedPeerRecordsTheSameValuesAfterTheRaise() throws IOException {
-        peer = new UndoHarness(SemanticsVersion.RESTORE_POINTS, 0);
+        peer = new UndoHarness(Rule.RESTORE_POINTS.since(), 0);
         List<SessionId> sessions = open(3);
         put(sessions.get(0), "/first", "");
-        peer.set(SemanticsVersion.SETTING, SemanticsVersion.FAIR_BUSY_VALUES);
+        peer.set(SemanticsVersion.SETTING, Rule.FAIR_BUSY_VALUES.since());
         SplittableRandom random = new SplittableRandom(1);
         for (int restart = 0; restart < 6; restart++) {
             peer.checkpoint();

@@ -3,7 +3,6 @@ package io.fluxkeeper.core.undo;
 import static io.fluxkeeper.core.undo.UndoHarness.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
@@ -13,6 +12,7 @@ import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.TimelineQuery;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Users;
@@ -39,7 +39,7 @@ class FoldedTimelineTest {
 
     private final Random random = new Random(1);
     private final Deque<String> waiting = new ArrayDeque<>();
-    private UndoHarness peer = new UndoHarness(SemanticsVersion.UNDO_AUTHORS, 0);
+    private UndoHarness peer = new UndoHarness(Rule.UNDO_AUTHORS.since(), 0);
     private int jobs;
 
     private final class Client {

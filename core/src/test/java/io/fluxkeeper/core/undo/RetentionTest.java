@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.ZnodeTree;
@@ -41,7 +42,7 @@ class RetentionTest {
     private int jobs;
 
     private static UndoHarness withLimit(long bytes) {
-        return new UndoHarness(SemanticsVersion.RESTORE_POINTS, bytes);
+        return new UndoHarness(Rule.RESTORE_POINTS.since(), bytes);
     }
 
     private PointInTime put(String path, int bytes) {
@@ -180,7 +181,7 @@ class RetentionTest {
         peer.delete("/app");
         peer.checkpoint();
 
-        peer.set(SemanticsVersion.SETTING, SemanticsVersion.RESTORE_POINTS);
+        peer.set(SemanticsVersion.SETTING, Rule.RESTORE_POINTS.since());
         peer.checkpoint();
         churn(20, 200, MIB);
         peer.checkpoint();
@@ -197,7 +198,7 @@ class RetentionTest {
             old.store.timeMillis += 100;
         }
         assertThat(old.log().blocks.count()).isGreaterThan(SealedBlocks.ENTRIES_MAX - 100);
-        old.set(SemanticsVersion.SETTING, SemanticsVersion.RESTORE_POINTS);
+        old.set(SemanticsVersion.SETTING, Rule.RESTORE_POINTS.since());
         IntStream.range(0, 500).forEach(i -> old.put("/app/" + i, "x".repeat(400)));
         PointInTime before = old.put("/app", "good");
         old.store.timeMillis += UndoHarness.MINUTE;

@@ -2,13 +2,13 @@ package io.fluxkeeper.core.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.past.PastReader;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.PastTimeline;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.TimelineQuery;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.timeline.TimelineScan;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -30,7 +30,7 @@ class TimelineCostTest {
     @ParameterizedTest(name = "steady: {0}")
     @ValueSource(booleans = {true, false})
     void noStepStalls(boolean steady) {
-        UndoHarness peer = new UndoHarness(SemanticsVersion.UNDO_AUTHORS, 0);
+        UndoHarness peer = new UndoHarness(Rule.UNDO_AUTHORS.since(), 0);
         IntStream.range(0, steady ? 0 : DELETES).forEach(i -> peer.put("/app/n" + i, ""));
         for (int i = 0; i < DELETES; i++) {
             if (steady) {

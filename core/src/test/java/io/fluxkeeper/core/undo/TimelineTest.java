@@ -15,6 +15,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.revert.RevertPlanner;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -36,7 +37,7 @@ class TimelineTest {
     private static final List<Acl> CLOSED = List.of(new Acl(Acl.ALL, new Identity("digest", "anna:hash")));
     private static final ZnodePath APP = ZnodePath.of("/app");
 
-    private UndoHarness peer = new UndoHarness(SemanticsVersion.RESTORE_POINTS, 0);
+    private UndoHarness peer = new UndoHarness(Rule.RESTORE_POINTS.since(), 0);
 
     private List<PastEvent> deletions(Identity who) {
         return Objects.requireNonNull(peer.timeline("/app", null, who, true).timeline()).stream()
@@ -278,7 +279,7 @@ class TimelineTest {
 
     @Test
     void whatABusyNeighbourHasJustLostDoesNotTruncateADeletion() {
-        peer = new UndoHarness(SemanticsVersion.RESTORE_POINTS, 256 << 10);
+        peer = new UndoHarness(Rule.RESTORE_POINTS.since(), 256 << 10);
         fill("/app/n", 100, "x".repeat(400));
         fill("/busy/n", 900, "x".repeat(400));
         delete("/busy/n", 900, 1, 1);
@@ -289,7 +290,7 @@ class TimelineTest {
 
     @Test
     void whatWasLostBeforeTheRootWasCreatedDoesNotTruncateADeletionOfItsChildren() {
-        peer = new UndoHarness(SemanticsVersion.RESTORE_POINTS, 256 << 10);
+        peer = new UndoHarness(Rule.RESTORE_POINTS.since(), 256 << 10);
         fill("/busy/n", 900, "x".repeat(400));
         delete("/busy/n", 900, 900, 1);
         fill("/app/n", 100, "x".repeat(400));
@@ -343,7 +344,7 @@ class TimelineTest {
                 1 << 20,
                 1 << 20,
                 new RevertOptions(false, false, List.of()),
-                new UndoLimits(SemanticsVersion.RESTORE_POINTS, null, null, false),
+                new UndoLimits(SemanticsVersion.known(), null, null, false),
                 null);
 
         planner.add((ServerReply.Past) page, true);

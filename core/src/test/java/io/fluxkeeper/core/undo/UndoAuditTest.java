@@ -3,11 +3,11 @@ package io.fluxkeeper.core.undo;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.Invariant;
-import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.state.Transaction;
 import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A running peer checks its undo log once a minute. */
 class UndoAuditTest {
@@ -26,9 +26,9 @@ class UndoAuditTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {SemanticsVersion.UNDO, SemanticsVersion.RESTORE_POINTS})
-    void aHorizonThatGoesBackStopsThePeer(int version) throws IOException {
-        UndoHarness peer = withBlocks(version);
+    @EnumSource(names = {"UNDO", "RESTORE_POINTS"})
+    void aHorizonThatGoesBackStopsThePeer(Rule rule) throws IOException {
+        UndoHarness peer = withBlocks(rule.since());
         peer.checkpoint();
         Horizons earlier = peer.store.reloaded().undo().horizons;
         peer.store.apply(new Transaction.ReplaceUndoBlock(peer.log().lastKey(), null));
@@ -42,9 +42,9 @@ class UndoAuditTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {SemanticsVersion.UNDO, SemanticsVersion.FAIR_BUSY_VALUES})
-    void aBlockThatIsCountedTwiceStopsThePeer(int version) {
-        UndoHarness peer = withBlocks(version);
+    @EnumSource(names = {"UNDO", "FAIR_BUSY_VALUES"})
+    void aBlockThatIsCountedTwiceStopsThePeer(Rule rule) {
+        UndoHarness peer = withBlocks(rule.since());
         UndoBlock block = peer.log().blocks.get(peer.log().lastKey());
 
         peer.log().blocks.restore(block.key(), peer.rowOf(block));

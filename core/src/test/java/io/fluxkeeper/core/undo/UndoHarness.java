@@ -14,6 +14,7 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.TimelineQuery;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.Applied;
@@ -41,7 +42,7 @@ final class UndoHarness {
 
     /** A log of semantics version 7. */
     UndoHarness(long bytesMax) {
-        this(SemanticsVersion.UNDO, bytesMax);
+        this(Rule.UNDO.since(), bytesMax);
     }
 
     UndoHarness(int semanticsVersion, long bytesMax) {

@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.state.Transaction;
@@ -290,7 +291,7 @@ class UndoLogTest {
             old.write(new Operation.Create("/big/" + i, new byte[1 << 20], CreateMode.PERSISTENT, null));
         }
         old.apply(new Transaction.ChangeSettings(
-                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.UNDO))));
+                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) Rule.UNDO.since()))));
 
         ServerReply first = old.write(new Operation.DeleteSubtree(ZnodePath.of("/big"), false));
         assertThat(((ServerReply.SubtreeDeleted) first).deleted()).isEqualTo(4);

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.past.UndoReach;
 import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.rules.Rule;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -19,7 +20,7 @@ class UndoReachTest {
     private static final long HOUR = 60 * UndoHarness.MINUTE;
     private static final int MIB = 1 << 20;
 
-    private UndoHarness peer = new UndoHarness(SemanticsVersion.RESTORE_POINTS, 0);
+    private UndoHarness peer = new UndoHarness(Rule.RESTORE_POINTS.since(), 0);
 
     private UndoReach reach() {
         return UndoReach.of(peer.log(), peer.store.state.tree(), false, peer.store.timeMillis);
@@ -102,7 +103,7 @@ class UndoReachTest {
         peer.write(new RecipeOperation.Purge(ZnodePath.of("/leak")));
         assertThat(peer.log().lastPurge()).isEqualTo(Zxid.ZERO);
 
-        peer.set(SemanticsVersion.SETTING, SemanticsVersion.RESTORE_POINTS);
+        peer.set(SemanticsVersion.SETTING, Rule.RESTORE_POINTS.since());
         peer.checkpoint();
 
         assertThat(peer.store.reloaded().undo().lastPurge()).isEqualTo(peer.store.zxid);

@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.past;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastZnode;
@@ -15,7 +14,7 @@ import reactor.core.publisher.Mono;
 /** Tells before a delete whether the undo log will keep it. */
 public final class UndoForecast {
     /** A peer of release 0.5.0 reports no limits. These are its defaults. */
-    private static final UndoLimits OLD_PEER = new UndoLimits(SemanticsVersion.UNDO, null, 1L << 20, false);
+    private static final UndoLimits OLD_PEER = new UndoLimits(7, null, 1L << 20, false);
 
     /** An upper bound on the size of an undo record or an ACL entry, without its text and data. */
     private static final int RECORD_BYTES = 136;
@@ -58,9 +57,8 @@ public final class UndoForecast {
                     .scan(Long::sum)
                     .filter(bytes -> bytes > bytesMax)
                     .next()
-                    .map(bytes -> limits.semanticsVersion() < SemanticsVersion.RESTORE_POINTS
-                            ? "before semantics version " + SemanticsVersion.RESTORE_POINTS
-                                    + ", a full undo log drops a delete of this size first"
+                    .map(bytes -> limits.semanticsVersion() < 8
+                            ? "before semantics version " + 8 + ", a full undo log drops a delete of this size first"
                             : "the subtree is too large for the setting undoBytesMax, or for the free disk space");
         });
     }

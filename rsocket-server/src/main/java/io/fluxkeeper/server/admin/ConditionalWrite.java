@@ -5,7 +5,6 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
-import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.admin.AdminEndpoint.AdminRequestException;
@@ -31,13 +30,13 @@ record ConditionalWrite(AdminQuery adminQuery, AdminWrite change) {
 
     /** Applies the operations atomically if the znode has the expected czxid. */
     Mono<Applied> submit(ZnodePath path, Operation... operations) {
-        Mono<Applied> plain = adminQuery
-                .submit(new ClientRequest.Multi(List.of(operations), null), change.who())
-                .map(reply -> new Applied(
-                        reply.zxid(), ((ServerReply.MultiDone) reply).results().get(operations.length - 1)));
         Zxid created = change.query().zxid("czxid");
         if (created == null) {
-            return plain;
+            return adminQuery
+                    .submit(new ClientRequest.Multi(List.of(operations), null), change.who())
+                    .map(reply -> new Applied(
+                            reply.zxid(),
+                            ((ServerReply.MultiDone) reply).results().get(operations.length - 1)));
         }
         List<Condition> same = List.of(new Condition.Czxid(path, created));
         List<Operation> orGone = List.of(new Operation.Check(path, Operation.ANY_VERSION));
@@ -46,22 +45,8 @@ record ConditionalWrite(AdminQuery adminQuery, AdminWrite change) {
                 .cast(ServerReply.Chosen.class)
                 .filter(ServerReply.Chosen::held)
                 .map(chosen -> new Applied(chosen.zxid(), chosen.results().get(operations.length - 1)))
-                .onErrorResume(
-                        AdminRequestException.having(HttpResponseStatus.NOT_IMPLEMENTED),
-                        noConditions -> hasCzxid(path, created).flatMap(still -> still ? plain : Mono.empty()))
                 .switchIfEmpty(Mono.error(() -> new AdminRequestException(
                         HttpResponseStatus.CONFLICT,
                         path + " has been deleted and created again; its czxid is no longer " + created)));
-    }
-
-    /**
-     * Checks the znode's czxid with a separate read, which is not atomic with the write. Used only while the ensemble's
-     * semantics version is too old for conditional writes.
-     */
-    private Mono<Boolean> hasCzxid(ZnodePath path, Zxid created) {
-        return adminQuery
-                .submit(new ClientRequest.Sync(ReadStamp.NONE))
-                .then(adminQuery.submit(new ClientRequest.GetAcl(path, ReadStamp.NONE)))
-                .map(reply -> ((ServerReply.Access) reply).stat().czxid().equals(created));
     }
 }

@@ -37,7 +37,7 @@ public record MemberAddresses(AdminQuery adminQuery, PeerId self, PeersByClient 
                 .switchIfEmpty(Flux.fromIterable(peers.addresses().entrySet()));
     }
 
-    /** Asks a member over the link between the peers. Empty if it does not answer there, as an older release does not. */
+    /** Asks a member over the link between the peers. Empty if it does not answer there. */
     <T> Mono<T> ask(PeerId member, Routes.Route<?, T> route, Function<ServerReply.Relayed, @Nullable T> part) {
         return relay.forward(new ClientRequest.Relay(member, route.name(), null, null), true, Zxid.ZERO)
                 .ofType(ServerReply.Relayed.class)

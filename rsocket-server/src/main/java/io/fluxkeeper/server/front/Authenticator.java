@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.front;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -58,9 +57,6 @@ public final class Authenticator {
     private final long number;
     private final PasswordChecks passwords = new PasswordChecks();
     private final RevocationWatcher accounts;
-
-    /** Whether the ensemble's semantics version supports users. Once true, it stays true. */
-    private volatile boolean usersEnabled;
 
     /**
      * Creates the authenticator that all connections of a peer share.
@@ -185,18 +181,8 @@ public final class Authenticator {
         private void onAccountRead(ServerReply reply) {
             if (reply instanceof Refused refused && refused.code() != ErrorCode.NO_NODE) {
                 then.accept(refused); // the client may succeed on another peer
-            } else if (usersEnabled) {
-                check(reply);
             } else {
-                submit(number, new ClientRequest.ListSettings(), settings -> {
-                    usersEnabled = settings instanceof ServerReply.Settings known && hasUsers(known);
-                    if (usersEnabled) {
-                        check(reply);
-                    } else { // do not trust the account: before users were supported, any client could write it
-                        then.accept(AuthErrors.noAuth("users require semantics version " + SemanticsVersion.USERS
-                                + ", but this ensemble still runs an older version; upgrade all peers first"));
-                    }
-                });
+                check(reply);
             }
         }
 
@@ -272,12 +258,6 @@ public final class Authenticator {
             Future<?> _ =
                     connection.channel().eventLoop().schedule(() -> then.accept(refused), wait, TimeUnit.NANOSECONDS);
         }
-    }
-
-    private static boolean hasUsers(ServerReply.Settings settings) {
-        return settings.settings().stream()
-                .anyMatch(setting ->
-                        setting.name().equals(SemanticsVersion.SETTING) && setting.value() >= SemanticsVersion.USERS);
     }
 
     /** The errors of failed authentication attempts. */

@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.migration;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.backup.EpochLeap;
 import io.fluxkeeper.core.backup.Restoration;
@@ -88,9 +87,7 @@ public final class ZooKeeperExport {
     }
 
     private boolean isReserved(String path) {
-        int version = state.semanticsVersion();
-        return version >= SemanticsVersion.USERS && Users.isWithin(path)
-                || version >= SemanticsVersion.MEMBERS && (path + "/").startsWith(MemberList.PATH + "/");
+        return state.hasReservedPaths() && (Users.isWithin(path) || (path + "/").startsWith(MemberList.PATH + "/"));
     }
 
     /**

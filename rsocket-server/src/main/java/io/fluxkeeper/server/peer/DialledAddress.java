@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The address that a caller has dialled, from which the called peer learns its other names. It follows the {@link PeerVersions} in the
- * SETUP metadata, where releases before 0.7.0 ignore it.
+ * SETUP metadata.
  */
 final class DialledAddress {
     /** Room for the longest DNS name, a port and the length. Later fields are ignored. */

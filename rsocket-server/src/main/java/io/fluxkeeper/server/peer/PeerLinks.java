@@ -1,7 +1,6 @@
 package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
@@ -157,7 +156,7 @@ public final class PeerLinks implements PeerPort {
     }
 
     /**
-     * Maps each linked peer that supports repair to a function, which sends that peer a repair request and returns the
+     * Maps each linked peer to a function, which sends that peer a repair request and returns the
      * response. Thread-safe.
      */
     public SortedMap<PeerId, Function<byte[], Mono<byte[]>>> repairSources() {
@@ -165,7 +164,7 @@ public final class PeerLinks implements PeerPort {
         for (PeerId peer : remotePeers.peers()) {
             PeerSlot slot = remotePeers.slot(peer);
             PeerLink link = slot == null ? null : slot.current();
-            if (link != null && link.remoteVersions().semanticsMax() >= SemanticsVersion.REPAIR) {
+            if (link != null) {
                 sources.put(peer, request -> repairs.request(link, request));
             }
         }
@@ -179,9 +178,7 @@ public final class PeerLinks implements PeerPort {
         if (link == null) {
             return Mono.error(new TransferException("it is not connected to peer " + config.self()));
         }
-        return link.remoteVersions().semanticsMax() < SemanticsVersion.RELAYS
-                ? Mono.error(new TransferException("it runs an older release, so upgrade it or connect to it directly"))
-                : relays.request(link, request);
+        return relays.request(link, request);
     }
 
     /** Performs the steps of snapshot transfers. */

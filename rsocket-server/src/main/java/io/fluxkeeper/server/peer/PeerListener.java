@@ -177,10 +177,11 @@ final class PeerListener {
         PeerId peer = new PeerId(caller.peer());
         try {
             String dialled = DialledAddress.of(setup);
-            if (!DialledAddress.format(own).equalsIgnoreCase(dialled)
+            if (dialled != null
+                    && !DialledAddress.format(own).equalsIgnoreCase(dialled)
                     && config.tls().verifyHost(channel, remotePeers.hostOf(peer)) == null) {
                 // The mailbox may drop this report when full. A caller without a link repeats it.
-                boolean _ = shared.mailbox().live(new ReplicaInput.Called(peer, dialled));
+                boolean _ = shared.mailbox().live(new ReplicaInput.Called(dialled));
             }
         } catch (MalformedBytesException malformed) {
             log.debug("peer {} has sent an unreadable address", peer, malformed);

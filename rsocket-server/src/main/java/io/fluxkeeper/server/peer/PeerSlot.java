@@ -160,11 +160,8 @@ final class PeerSlot {
             metrics.linkUp();
             whenUp.run();
             log.info("link {} with peer {} is up", number, peer);
-            mailbox.internal(new ReplicaInput.Consensus(new Input.LinkUp(
-                    peer,
-                    number,
-                    next.remoteVersions().semanticsMax(),
-                    next.remoteVersions().sendsMembershipState())));
+            mailbox.internal(new ReplicaInput.Consensus(
+                    new Input.LinkUp(peer, number, next.remoteVersions().semanticsMax())));
         }
         next.startReceiving();
     }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,15 +12,15 @@ final class VersionCheck {
     private final PeerId self;
     private final PeerVersions ours = PeerVersions.local();
 
-    /** The semantics version that this peer's log requires. Written by the replica thread. */
-    private volatile int needed;
+    /** The semantics version that another peer must support. Written by the replica thread. */
+    private volatile int needed = SemanticsVersion.OLDEST_SERVED;
 
     VersionCheck(PeerId self) {
         this.self = self;
     }
 
     void require(int semanticsVersion) {
-        needed = semanticsVersion;
+        needed = Math.max(semanticsVersion, SemanticsVersion.OLDEST_SERVED);
     }
 
     PeerVersions ours() {
@@ -35,7 +36,7 @@ final class VersionCheck {
         }
         return theirs.semanticsMax() < needed
                 ? "peer " + peer + " supports only semantics version " + theirs.semanticsMax()
-                        + ", but this ensemble's data needs " + needed + ": upgrade peer " + peer
+                        + ", but this ensemble needs " + needed + ": upgrade peer " + peer
                 : null;
     }
 }

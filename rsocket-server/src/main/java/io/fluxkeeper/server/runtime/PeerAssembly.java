@@ -184,7 +184,6 @@ public final class PeerAssembly implements PeerComponents {
                 (int) config.timing().tickTime().toMillis(),
                 config.replica(),
                 Flags.version(),
-                true,
                 CheckpointBounds.DEFAULT,
                 new PeerAccess(
                         config.access().isRestricted(),

@@ -69,8 +69,6 @@ public final class RunningPeer implements ReplicaListener {
     /** The check of the state file may take this fraction of the shutdown timeout: one fifth. */
     private static final int LAST_CHECK_SHARE = 5;
 
-    private static final long FIRST_TRANSACTION_MILLIS_MAX = 3_000;
-
     private final ServerConfig config;
     private final PeerComponents parts;
     private final PeerMeters meters;
@@ -485,21 +483,6 @@ public final class RunningPeer implements ReplicaListener {
             LOG.info("peer {}: {}", config.id(), description);
         }
         if (changed.serving()) {
-            becomeReady();
-        }
-    }
-
-    /**
-     * Reports the peer as ready. In a new ensemble, the peer first waits for the initial transaction, which raises the
-     * semantics version. Before that transaction, the peer would ignore ACLs and reject requests that need a newer
-     * version. The wait has a timeout, because the leader does not propose the transaction while any peer is missing or
-     * runs an older release.
-     */
-    private void becomeReady() {
-        if (status.applied().equals(Zxid.ZERO)) {
-            CompletableFuture<Void> _ =
-                    serving.completeOnTimeout(null, FIRST_TRANSACTION_MILLIS_MAX, TimeUnit.MILLISECONDS);
-        } else {
             serving.complete(null);
         }
     }
@@ -530,9 +513,6 @@ public final class RunningPeer implements ReplicaListener {
     @Override
     public void applied(Zxid zxid) {
         status = status.with(zxid);
-        if (!serving.isDone() && status.serving()) {
-            becomeReady();
-        }
     }
 
     @Override

@@ -97,7 +97,7 @@ public final class PeerTls implements AutoCloseable {
      * Returns the TLS settings for an attempt to dial a peer, or null to dial without TLS.
      *
      * @param attempt the number of the attempt, counted from 0. While links without TLS are allowed, attempts alternate
-     *     between TLS and plain TCP, because the other peer may run an earlier release that does not respond to TLS
+     *     between TLS and plain TCP, because the other peer may not have TLS yet
      */
     public @Nullable ClientTls forAttempt(long attempt) {
         return plainAllowed && attempt % 2 == 1 ? null : dialled;

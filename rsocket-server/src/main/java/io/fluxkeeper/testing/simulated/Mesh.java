@@ -110,7 +110,7 @@ final class Mesh {
         void open() {
             links.put(number, this);
             for (End end : List.of(first, second)) {
-                end.host.submit(new Input.LinkUp(end.partner.id(), number, end.partner.supportedVersion(), true));
+                end.host.submit(new Input.LinkUp(end.partner.id(), number, end.partner.supportedVersion()));
             }
             keepAlive();
         }

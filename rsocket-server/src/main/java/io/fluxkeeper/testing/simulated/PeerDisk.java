@@ -128,13 +128,7 @@ final class PeerDisk {
     Replica replica(PeerRecovery.Recovered recovered, SplittableRandom random) {
         Ensemble ensemble = new Ensemble(id, addresses.keySet(), addresses);
         return new Replica(
-                new ReplicaConfig(
-                        ensemble,
-                        ++starts,
-                        TICK_MILLIS,
-                        ReplicaConfig.Bounds.DEFAULT,
-                        "simulated",
-                        semanticsVersion > SemanticsVersion.FOUNDING),
+                new ReplicaConfig(ensemble, ++starts, TICK_MILLIS, ReplicaConfig.Bounds.DEFAULT, "simulated"),
                 broadcast(ensemble, recovered.log(), random),
                 recovered.state(),
                 recovered.lastBatch(),

@@ -1,7 +1,6 @@
 package io.fluxkeeper.testing.simulated;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.repair.RepairDirectory;
@@ -46,9 +45,7 @@ final class PeerRepair implements RepairPolicy.Peer {
 
     private SortedMap<PeerId, RepairSource> sources() {
         SortedMap<PeerId, RepairSource> sources = new TreeMap<>();
-        mesh.partners(host).stream()
-                .filter(partner -> partner.supportedVersion() >= SemanticsVersion.REPAIR)
-                .forEach(partner -> sources.put(partner.id(), partner.repair().source));
+        mesh.partners(host).forEach(partner -> sources.put(partner.id(), partner.repair().source));
         return sources;
     }
 

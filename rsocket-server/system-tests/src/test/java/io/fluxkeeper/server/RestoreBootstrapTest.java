@@ -150,7 +150,9 @@ class RestoreBootstrapTest {
         "eeaf1c72, zab",
         "eeaf1c72, multi-paxos",
         "7aff75e6, zab",
-        "7aff75e6, multi-paxos"
+        "7aff75e6, multi-paxos",
+        "c047637f, zab",
+        "c047637f, multi-paxos"
     })
     void aBackupOfAReleasedVersionRestores(String commit, String consensus) {
         try (LocalMachines machines = new LocalMachines(directory, consensus)) {
@@ -161,6 +163,8 @@ class RestoreBootstrapTest {
             machines.awaitServing(1, 2, 3);
             machines.create(3, "/new");
             assertThat(machines.names(1)).containsExactly("new", "released");
+            assertThat(machines.ask(1, client -> client.admin().settings()).settings())
+                    .anyMatch(setting -> setting.name().equals("semanticsVersion") && setting.value() == 9);
         }
     }
 

@@ -616,7 +616,7 @@ public sealed interface ClientRequest {
 
     /**
      * {@code subtree.past}: reads one page of a subtree as it was, in path order. Ephemeral znodes and {@code /zookeeper}
-     * have no past. Requires {@link io.fluxkeeper.core.SemanticsVersion#UNDO}.
+     * have no past.
      *
      * @param path the root of the subtree, which need not exist any more
      * @param at null to ask only how far back the subtree's past reaches

@@ -81,8 +81,7 @@ public sealed interface Condition {
     }
 
     /**
-     * True if the znode that had this stat still exists, and neither its data nor its ACL has been written since. Requires
-     * {@link io.fluxkeeper.core.SemanticsVersion#UNDO}.
+     * True if the znode that had this stat still exists, and neither its data nor its ACL has been written since.
      */
     static Condition unchanged(String path, Stat stat) {
         return new Unchanged(ZnodePath.of(path), stat.mzxid(), stat.aversion());

@@ -50,7 +50,7 @@ public sealed interface Operation
 
     /**
      * An expected version that matches any version. An expected version below -1 is valid only if the znode's actual
-     * version is negative, and requires {@link io.fluxkeeper.core.SemanticsVersion#NEGATIVE_VERSIONS}.
+     * version is negative.
      */
     int ANY_VERSION = -1;
 
@@ -123,7 +123,7 @@ public sealed interface Operation
      *     afterwards
      * @param acl null means open to all
      * @param ttl the time to live in milliseconds, or null for none. The znode is deleted once it has no children and
-     *     its data has not changed for this long. Requires {@link io.fluxkeeper.core.SemanticsVersion#TTL}
+     *     its data has not changed for this long
      * @param options null for none
      */
     record Create(
@@ -200,8 +200,7 @@ public sealed interface Operation
      * Replaces a znode's data.
      *
      * @param version the expected version; null or -1 for any
-     * @param previous whether the result includes the {@link Previous} value; null means false. Requires
-     *     {@link io.fluxkeeper.core.SemanticsVersion#PREVIOUS_VALUES}
+     * @param previous whether the result includes the {@link Previous} value; null means false
      */
     record SetData(
             ZnodePath path,
@@ -274,7 +273,7 @@ public sealed interface Operation
 
     /**
      * Deletes a subtree, children before parents. If the subtree exceeds the limits of one transaction, the operation
-     * deletes only part of it. Requires {@link io.fluxkeeper.core.SemanticsVersion#SUBTREE_DELETION}.
+     * deletes only part of it.
      *
      * @param whole if true, the operation fails instead of deleting only part of the subtree
      */
@@ -332,7 +331,7 @@ public sealed interface Operation
     }
 
     /**
-     * Replaces a znode's ACL. Requires {@link io.fluxkeeper.core.SemanticsVersion#ACCESS_CONTROL}.
+     * Replaces a znode's ACL.
      *
      * @param acl null means open to all
      * @param version the expected {@code aversion}; null or -1 for any

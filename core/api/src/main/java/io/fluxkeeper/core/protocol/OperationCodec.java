@@ -35,7 +35,7 @@ public final class OperationCodec {
     private static final int SET_RETURNING_PREVIOUS = 8;
     private static final int DELETE_RETURNING_PREVIOUS = 9;
 
-    /** The encoded create mode of a container. Requires {@link io.fluxkeeper.core.SemanticsVersion#CONTAINERS}. */
+    /** The encoded create mode of a container. */
     private static final int CONTAINER = 4;
 
     /** The minimum encoded size of an operation: the type tag, the path length, the path "/" and a boolean. */

@@ -1,37 +1,29 @@
 package io.fluxkeeper.core.protocol;
 
-import static io.fluxkeeper.core.SemanticsVersion.ACCESS_CONTROL;
-import static io.fluxkeeper.core.SemanticsVersion.FOUNDING;
-import static io.fluxkeeper.core.SemanticsVersion.RECIPES;
-import static io.fluxkeeper.core.SemanticsVersion.SUBTREE_DELETION;
-import static io.fluxkeeper.core.SemanticsVersion.UNDO;
-
-import io.fluxkeeper.core.SemanticsVersion;
-
 /**
  * The table of all operations. It is internal, because {@link Operation.Handler} is released API and cannot make its
  * implementations handle a new kind. Code that depends on the kind uses a switch expression without a default, so a new
  * row does not compile until the codec, the planner, the estimate of growth and the operator policy know it.
  */
 public enum OperationKind {
-    CREATE(Operation.Create.class, FOUNDING, PathLimit.ZNODE),
-    SET_DATA(Operation.SetData.class, FOUNDING, PathLimit.ZNODE),
-    DELETE(Operation.Delete.class, FOUNDING, PathLimit.ZNODE),
-    DELETE_SUBTREE(Operation.DeleteSubtree.class, SUBTREE_DELETION, PathLimit.ZNODE),
-    CHECK(Operation.Check.class, FOUNDING, PathLimit.ZNODE),
-    SET_ACL(Operation.SetAcl.class, ACCESS_CONTROL, PathLimit.ZNODE),
-    LOCK(RecipeOperation.Lock.class, RECIPES, PathLimit.RECIPE),
-    UNLOCK(RecipeOperation.Unlock.class, RECIPES, PathLimit.RECIPE),
-    HELD(RecipeOperation.Held.class, RECIPES, PathLimit.ZNODE),
-    ENQUEUE(RecipeOperation.Enqueue.class, RECIPES, PathLimit.RECIPE),
-    JOIN(RecipeOperation.Join.class, RECIPES, PathLimit.RECIPE),
-    FINISH(RecipeOperation.Finish.class, RECIPES, PathLimit.RECIPE),
-    LEAVE(RecipeOperation.Leave.class, RECIPES, PathLimit.RECIPE),
-    ADD(RecipeOperation.Add.class, RECIPES, PathLimit.RECIPE),
-    PUT(RecipeOperation.Put.class, RECIPES, PathLimit.RECIPE),
-    SEQUENCE(RecipeOperation.Sequence.class, RECIPES, PathLimit.ZNODE),
-    VERSIONS(RecipeOperation.Versions.class, SemanticsVersion.RESTORED_VERSIONS, PathLimit.ZNODE),
-    PURGE(RecipeOperation.Purge.class, UNDO, PathLimit.ZNODE);
+    CREATE(Operation.Create.class, PathLimit.ZNODE),
+    SET_DATA(Operation.SetData.class, PathLimit.ZNODE),
+    DELETE(Operation.Delete.class, PathLimit.ZNODE),
+    DELETE_SUBTREE(Operation.DeleteSubtree.class, PathLimit.ZNODE),
+    CHECK(Operation.Check.class, PathLimit.ZNODE),
+    SET_ACL(Operation.SetAcl.class, PathLimit.ZNODE),
+    LOCK(RecipeOperation.Lock.class, PathLimit.RECIPE),
+    UNLOCK(RecipeOperation.Unlock.class, PathLimit.RECIPE),
+    HELD(RecipeOperation.Held.class, PathLimit.ZNODE),
+    ENQUEUE(RecipeOperation.Enqueue.class, PathLimit.RECIPE),
+    JOIN(RecipeOperation.Join.class, PathLimit.RECIPE),
+    FINISH(RecipeOperation.Finish.class, PathLimit.RECIPE),
+    LEAVE(RecipeOperation.Leave.class, PathLimit.RECIPE),
+    ADD(RecipeOperation.Add.class, PathLimit.RECIPE),
+    PUT(RecipeOperation.Put.class, PathLimit.RECIPE),
+    SEQUENCE(RecipeOperation.Sequence.class, PathLimit.ZNODE),
+    VERSIONS(RecipeOperation.Versions.class, PathLimit.ZNODE),
+    PURGE(RecipeOperation.Purge.class, PathLimit.ZNODE);
 
     public enum PathLimit {
         /** The limit of any znode's path. */
@@ -43,12 +35,10 @@ public enum OperationKind {
     private static final OperationKind[] ALL = values();
 
     private final Class<? extends Operation> type;
-    private final int since;
     private final PathLimit pathLimit;
 
-    OperationKind(Class<? extends Operation> type, int since, PathLimit pathLimit) {
+    OperationKind(Class<? extends Operation> type, PathLimit pathLimit) {
         this.type = type;
-        this.since = since;
         this.pathLimit = pathLimit;
     }
 
@@ -63,11 +53,6 @@ public enum OperationKind {
 
     Class<? extends Operation> type() {
         return type;
-    }
-
-    /** The first semantics version with this operation. Some of its options may need a later one. */
-    public int since() {
-        return since;
     }
 
     public PathLimit pathLimit() {

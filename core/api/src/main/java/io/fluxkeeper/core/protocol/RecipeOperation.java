@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An operation on a lock, queue, counter or value, which the service expands into changes of znodes. These operations occur in
- * a multi or a conditional transaction, and require {@link io.fluxkeeper.core.SemanticsVersion#RECIPES}.
+ * a multi or a conditional transaction.
  *
  * <p>A <em>token</em> is the zxid of the transaction that created a contender, consumer or claim.
  */
@@ -389,7 +389,7 @@ public sealed interface RecipeOperation extends Operation {
 
     /**
      * Raises the versions of the znode that the previous operation has created or set, and never lowers them. Watches see one event, with
-     * the raised versions. Requires {@link io.fluxkeeper.core.SemanticsVersion#RESTORED_VERSIONS}.
+     * the raised versions.
      *
      * @param aversion applies only after a create; 0 if omitted
      */

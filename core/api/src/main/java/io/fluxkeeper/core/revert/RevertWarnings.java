@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.revert;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,6 @@ final class RevertWarnings {
 
     private final Set<ZnodePath> queues = new TreeSet<>();
     private final List<ZnodePath> counters = new ArrayList<>();
-    private final List<ZnodePath> versions = new ArrayList<>();
     private final List<ZnodePath> expired = new ArrayList<>();
     private int elements;
 
@@ -28,10 +26,6 @@ final class RevertWarnings {
 
     void lowersNumber(ZnodePath path) {
         counters.add(path);
-    }
-
-    void lowersVersion(ZnodePath path) {
-        versions.add(path);
     }
 
     void revivesExpired(ZnodePath path) {
@@ -51,12 +45,6 @@ final class RevertWarnings {
         if (!expired.isEmpty()) {
             texts.add("this brings back TTL znodes that had expired, and starts their TTL again: "
                     + RevertPlan.names(expired));
-        }
-        if (!versions.isEmpty()) {
-            texts.add("the version of " + RevertPlan.names(versions)
-                    + " goes back, because restoring it requires semantics version "
-                    + SemanticsVersion.RESTORED_VERSIONS
-                    + "; restart the programs that remember versions, such as Kafka");
         }
         return List.copyOf(texts);
     }

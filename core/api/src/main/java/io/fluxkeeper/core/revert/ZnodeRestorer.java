@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.revert;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -142,8 +141,7 @@ final class ZnodeRestorer {
         if (!then.hasKindOf(now)) {
             differences.add("another kind");
         }
-        boolean behind =
-                restoresVersions() && then.stat().version() > now.stat().version();
+        boolean behind = then.stat().version() > now.stat().version();
         if (differences.isEmpty() && (behind || !node.entry.sameData())) {
             update(node, then, now); // raises the version, or restores null or empty data, and so overwrites nothing
             return;
@@ -173,10 +171,6 @@ final class ZnodeRestorer {
         return since == null ? then.stat().version() : since.version();
     }
 
-    private boolean restoresVersions() {
-        return limits.semanticsVersion() >= SemanticsVersion.RESTORED_VERSIONS;
-    }
-
     /** Adds the operation that gives a created znode the versions that its path has had. */
     private void raiseVersions(PastEntry entry, PastZnode then, List<Operation> operations) {
         PastZnode now = entry.now();
@@ -186,10 +180,8 @@ final class ZnodeRestorer {
         int aversion = Math.max(
                 since == null ? 0 : since.aversion(),
                 now == null ? 0 : now.stat().aversion());
-        if (restoresVersions() && (version > 0 || aversion > 0)) {
+        if (version > 0 || aversion > 0) {
             operations.add(new RecipeOperation.Versions(entry.path(), version, aversion));
-        } else if (version > 0) {
-            warnings.lowersVersion(entry.path());
         }
     }
 
@@ -198,13 +190,11 @@ final class ZnodeRestorer {
         int version = versionOf(entry, then);
         boolean createdAgain = isCreatedAgain(then, now);
         boolean behind = createdAgain && version > now.stat().version();
-        if (!entry.sameData() || behind && restoresVersions()) {
+        if (!entry.sameData() || behind) {
             operations.add(new Operation.SetData(entry.path(), null, Operation.ANY_VERSION));
         }
-        if (behind && restoresVersions()) {
+        if (behind) {
             operations.add(new RecipeOperation.Versions(entry.path(), version, 0));
-        } else if (behind && version > now.stat().version() + operations.size()) {
-            warnings.lowersVersion(entry.path());
         }
         if (createdAgain && !entry.sameData() && !areEmpty(then, now)) {
             warnings.deletes(entry.path());

@@ -3,8 +3,7 @@ package io.fluxkeeper.core.znode;
 /**
  * One entry of a znode's access control list (ACL). {@link AccessRules} evaluates it.
  *
- * @param permissions a bit mask: read 1, write 2, create 4, delete 8, admin 16. As in ZooKeeper, 0 grants nothing. A
- *     mask of 0 requires {@link io.fluxkeeper.core.SemanticsVersion#ACCESS_CONTROL}
+ * @param permissions a bit mask: read 1, write 2, create 4, delete 8, admin 16. As in ZooKeeper, 0 grants nothing
  * @param identity the identity that is granted the permissions
  */
 public record Acl(int permissions, Identity identity) {

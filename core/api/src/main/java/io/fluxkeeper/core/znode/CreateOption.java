@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.znode;
 
-/** Options for creating a znode. They require {@link io.fluxkeeper.core.SemanticsVersion#CREATE_OPTIONS}. */
+/** Options for creating a znode. */
 public enum CreateOption {
     /** Also creates missing ancestors, as persistent znodes with no data and the same ACL. */
     PARENTS,
@@ -16,8 +16,7 @@ public enum CreateOption {
 
     /**
      * Unless an ACL is given, copies the parent's ACL. An entry that may create and delete children also gets WRITE, since it
-     * could replace the znode anyway. For an ephemeral znode, CREATE is enough, so that its owner can update it. Requires
-     * {@link io.fluxkeeper.core.SemanticsVersion#INHERITED_ACLS}.
+     * could replace the znode anyway. For an ephemeral znode, CREATE is enough, so that its owner can update it.
      */
     INHERIT_ACL,
 

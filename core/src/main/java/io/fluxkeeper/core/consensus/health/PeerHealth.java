@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.consensus.health;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.LinkedPeer;
@@ -118,7 +117,7 @@ public final class PeerHealth {
     }
 
     private void sendReport(PeerId to) {
-        if (peer.supports(to, SemanticsVersion.HEALTH_REPORTS)) {
+        if (peer.linkTo(to) != 0) {
             peer.emit(new Effect.Send(to, peer.linkTo(to), sent, Effect.When.NOW));
         }
     }

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.consensus.lead;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,7 @@ public final class EarlyCommit {
         Zxid stored = Zxid.min(peer.log().lastDurable(), follower.sent());
         if (!stored.isAfter(follower.storedSent())
                 || !stored.isAfter(peer.log().committed())
-                || !peer.supports(follower.id(), SemanticsVersion.EARLY_COMMIT)
+                || peer.linkTo(follower.id()) == 0
                 || !leading.isQuorumWith(follower.id())) {
             return null;
         }

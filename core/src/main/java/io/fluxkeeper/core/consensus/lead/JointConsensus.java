@@ -52,7 +52,7 @@ final class JointConsensus {
     private void enterJointWhenReady(VoterSet committed) {
         SortedSet<PeerId> current = committed.peers();
         SortedSet<PeerId> desired = peer.ensemble.voters();
-        if (desired.equals(current) || !peer.allSupportMembershipChange()) {
+        if (desired.equals(current)) {
             return;
         }
         if (new Quorum(current).isReachedWhere(this::isFollowingAndAgrees)

@@ -142,7 +142,7 @@ public sealed interface PaxosMessage extends PeerMessage {
      * @param votes the sender's accepted but undecided values from that slot on, in slot order
      * @param more whether more pages follow; the promise counts only once all have arrived
      * @param decided the sender's last decided slot; the candidate can fetch the entries up to it
-     * @param synced the sender's synced ballot, below which all votes are void; {@link Ballot#NONE} before release 0.6.0
+     * @param synced the sender's synced ballot, below which all votes are void
      */
     record Promise(
             Ballot ballot, Zxid from, List<DurableRecord.Accepted> votes, boolean more, Zxid decided, Ballot synced)

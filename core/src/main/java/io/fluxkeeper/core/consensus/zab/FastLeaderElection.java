@@ -143,8 +143,9 @@ final class FastLeaderElection implements ZabRole {
     private Candidate candidate(PeerId id) {
         Zxid last = peer.log.last();
         if (yields && id.equals(peer.self()) && last.counter() > 0) {
-            // A slow peer advertises a last zxid that is one too low, so that an equally up-to-date peer wins. This
-            // also works if the other peers run an older release. Discovery still uses the real last zxid.
+            // A slow peer advertises a last zxid that is one too low, so that an equally up-to-date peer wins.
+            // Discovery
+            // still uses the real last zxid.
             last = new Zxid(last.value() - 1);
         }
         return new Candidate(peer.log.currentEpoch(), last, id);

@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
 import java.util.Collection;
@@ -24,7 +23,7 @@ final class LogDonor implements Synchronization.Sender {
     }
 
     void offerTo(PeerId candidate) {
-        if (peer.supports(candidate, SemanticsVersion.LOG_OFFERS)) {
+        if (peer.linkTo(candidate) != 0) {
             peer.send(candidate, new ZabMessage.LogOffer(peer.log.currentEpoch(), peer.log.last()));
         }
     }

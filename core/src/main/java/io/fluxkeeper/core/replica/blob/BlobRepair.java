@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.replica.blob;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Quorum;
@@ -57,11 +56,8 @@ public final class BlobRepair implements ReplicaProcessor {
     private final Set<BlobRef> damaged = new TreeSet<>();
     private final Set<BlobRef> lost = new TreeSet<>();
 
-    /** The connected peers that support blob repair. */
+    /** The connected peers. */
     private final Map<PeerId, Source> sources = new TreeMap<>();
-
-    /** All connected peers, including those of older releases. */
-    private final Map<PeerId, Long> links = new TreeMap<>();
 
     /** For each disconnected member, the ticks for which a quorum has been connected without it. */
     private final Map<PeerId, Long> absentTicks = new TreeMap<>();
@@ -74,18 +70,15 @@ public final class BlobRepair implements ReplicaProcessor {
     }
 
     public void linkUp(Input.LinkUp up) {
-        links.put(up.peer(), up.link());
         absentTicks.remove(up.peer());
-        sources.remove(up.peer());
-        if (up.supportedVersion() >= SemanticsVersion.REPAIR) {
-            Source source = new Source(up.link(), new ArrayDeque<>(damaged));
-            source.unasked.addAll(lost);
-            sources.put(up.peer(), source);
-        }
+        Source source = new Source(up.link(), new ArrayDeque<>(damaged));
+        source.unasked.addAll(lost);
+        sources.put(up.peer(), source);
     }
 
     public void linkDown(Input.LinkDown down) {
-        if (links.remove(down.peer(), down.link())) {
+        Source source = sources.get(down.peer());
+        if (source != null && source.link == down.link()) {
             sources.remove(down.peer());
         }
     }
@@ -124,7 +117,7 @@ public final class BlobRepair implements ReplicaProcessor {
     @Override
     public void tick() {
         for (PeerId member : context.config.ensemble().others()) {
-            if (!links.containsKey(member) && reachesQuorum()) {
+            if (!sources.containsKey(member) && reachesQuorum()) {
                 absentTicks.merge(member, 1L, Long::sum);
             }
         }
@@ -171,21 +164,21 @@ public final class BlobRepair implements ReplicaProcessor {
      * false: this peer serves no clients then, so waiting costs nothing.
      */
     private boolean hasQueriedEnoughPeers() {
-        if (links.keySet().containsAll(context.config.ensemble().others())) {
+        if (sources.keySet().containsAll(context.config.ensemble().others())) {
             return true;
         }
         int waitTicks = context.ticksOf(ABSENT_PEER_WAIT_MILLIS);
         return reachesQuorum()
                 && context.config.ensemble().others().stream()
                         .allMatch(member ->
-                                links.containsKey(member) || absentTicks.getOrDefault(member, 0L) >= waitTicks);
+                                sources.containsKey(member) || absentTicks.getOrDefault(member, 0L) >= waitTicks);
     }
 
     private boolean reachesQuorum() {
         JointConfig members = context.broadcast.members();
         Quorum quorum = members == null ? context.config.ensemble().quorum() : members.quorum();
         PeerId self = context.config.ensemble().self();
-        return quorum.isReachedWhere(peer -> peer.equals(self) || links.containsKey(peer));
+        return quorum.isReachedWhere(peer -> peer.equals(self) || sources.containsKey(peer));
     }
 
     /**

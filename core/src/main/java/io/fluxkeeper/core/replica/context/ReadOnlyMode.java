@@ -55,7 +55,10 @@ public final class ReadOnlyMode implements ReplicaProcessor {
                         <= context.config.bounds().readWaitTicks()) {
             return "this peer is not in read-only mode, because it has a quorum or had one within replica.readWait";
         }
-        boolean usable = hasOwnState() && !context.shouldRedirectClients() && !context.loadingSnapshot;
+        boolean usable = context.state.isServable()
+                && hasOwnState()
+                && !context.shouldRedirectClients()
+                && !context.loadingSnapshot;
         return usable && !context.shuttingDown ? null : "this peer has no state that it could serve without a quorum";
     }
 

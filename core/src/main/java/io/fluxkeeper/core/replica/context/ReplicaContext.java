@@ -26,6 +26,10 @@ public final class ReplicaContext {
     /** The replicated state machine. The object is replaced when a snapshot is installed. */
     public StateMachine state;
 
+    /** This peer's role in consensus, in which it takes part whatever the version of its state. */
+    public Effect.Status consensusStatus;
+
+    /** The status that processors, the host and clients see. It is serving only if the state is {@link StateMachine#isServable servable}. */
     public Effect.Status status;
 
     /** Ticks since this replica was created. */
@@ -62,8 +66,34 @@ public final class ReplicaContext {
         this.effects = effects;
         this.output = output;
         this.state = state;
-        this.status = broadcast.status();
+        this.consensusStatus = broadcast.status();
+        this.status = consensusStatus;
         this.operators = new OperatorPolicy(config.access(), () -> this.state, () -> everServed && !loadingSnapshot);
+    }
+
+    /**
+     * Adopts the status that consensus reports. A peer with an old state reports that it does not serve, so that every port treats it like
+     * a peer without a quorum.
+     *
+     * @param advice the note to show in that case
+     */
+    public void setStatus(Effect.Status reported, @Nullable String advice) {
+        consensusStatus = reported;
+        status = !reported.serving() || state.isServable()
+                ? reported
+                : new Effect.Status(
+                        reported.role(),
+                        reported.membership(),
+                        reported.epoch(),
+                        reported.leader(),
+                        reported.link(),
+                        false,
+                        advice == null ? reported.note() : advice);
+    }
+
+    /** Whether this peer leads a quorum in that epoch. A follower can apply the raise of the version first, and then sends requests. */
+    public boolean leadsEpoch(long epoch) {
+        return consensusStatus.role() == Role.LEADING && consensusStatus.serving() && consensusStatus.epoch() == epoch;
     }
 
     /** Converts milliseconds to ticks; returns at least 1. */
@@ -81,7 +111,7 @@ public final class ReplicaContext {
 
     /** Whether this peer has been removed from the ensemble, and so will never have a leader again. */
     public boolean hasLeft() {
-        return !status.serving() && config.ensemble().isSelfRemoved();
+        return !consensusStatus.serving() && config.ensemble().isSelfRemoved();
     }
 
     /**
@@ -103,7 +133,10 @@ public final class ReplicaContext {
      */
     public boolean mayRead() {
         return status.serving()
-                || everServed && !shouldRedirectClients() && tick - notServingSinceTick <= leaderWaitTicks();
+                || everServed
+                        && state.isServable()
+                        && !shouldRedirectClients()
+                        && tick - notServingSinceTick <= leaderWaitTicks();
     }
 
     /** Like {@link #mayRead()}, but allows for read-only connections. */

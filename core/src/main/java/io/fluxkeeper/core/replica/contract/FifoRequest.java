@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.contract;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -8,7 +7,6 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.watch.ZooKeeperWatches;
-import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -28,11 +26,6 @@ public sealed interface FifoRequest {
      * @param pending passed through to the handler, so that one handler can serve all callers
      */
     <P> void handledBy(Handler<P> handler, P pending);
-
-    /** Returns a form of this request that the given semantics version supports; usually the request itself. */
-    default FifoRequest knownTo(int semanticsVersion) {
-        return this;
-    }
 
     /** A visitor with one method per kind of request, so that an unhandled kind causes a compile error. */
     interface Handler<P> {
@@ -107,8 +100,6 @@ public sealed interface FifoRequest {
 
         ServerReply lookUp(C client, LookUp request);
 
-        ServerReply keepAcl(C client, KeepAcl request);
-
         @Nullable ServerReply watch(C client, Watch request);
 
         ServerReply findWatches(C client, FindWatches request);
@@ -154,44 +145,14 @@ public sealed interface FifoRequest {
             operations = List.copyOf(operations);
         }
 
-        /**
-         * Adapts this write to an older semantics version. Versions before {@link SemanticsVersion#ACCESS_CONTROL}
-         * cannot change ACLs. For those versions, a single setACL becomes a {@link KeepAcl}, which succeeds only if the
-         * znode already has the requested ACL. Before {@link SemanticsVersion#NEGATIVE_VERSIONS}, an expected version
-         * below -1 never matches.
-         */
-        @Override
-        public FifoRequest knownTo(int semanticsVersion) {
-            if (semanticsVersion >= SemanticsVersion.NEGATIVE_VERSIONS) {
-                return this;
-            }
-            for (int i = 0; i < operations.size(); i++) {
-                if (operations.get(i).version() < Operation.ANY_VERSION) {
-                    return new Refuse(ErrorCode.BAD_VERSION, operations.get(i).target(), multi ? i : null);
-                }
-            }
-            return semanticsVersion < SemanticsVersion.ACCESS_CONTROL
-                            && !multi
-                            && operations.get(0) instanceof Operation.SetAcl set
-                    ? new KeepAcl(set.path().value(), set.acl(), set.version())
-                    : this;
-        }
-
         @Override
         public <P> void submittedBy(Submitter<P> submitter, P pending) {
             submitter.write(pending, this);
         }
     }
 
-    /** A request that is already known to fail. Its error is sent in FIFO order.
-     *
-     * @param failedOperation the index of the operation that fails a multi, or null
-     */
-    record Refuse(ErrorCode code, String path, @Nullable Integer failedOperation) implements SmallLocalRequest {
-        public Refuse(ErrorCode code, String path) {
-            this(code, path, null);
-        }
-
+    /** A request that is already known to fail. Its error is sent in FIFO order. */
+    record Refuse(ErrorCode code, String path) implements SmallLocalRequest {
         @Override
         public <C> ServerReply answeredBy(Answerer<C> answerer, C client) {
             return answerer.refuse(client, this);
@@ -260,19 +221,6 @@ public sealed interface FifoRequest {
         @Override
         public boolean mayBeLarge(Predicate<ClientRequest.ReadRequest> read) {
             return true; // counting descendants is costly, so throttle it like a request with a large response
-        }
-    }
-
-    /**
-     * A setACL under a semantics version that cannot change ACLs. It succeeds only if the znode already has that ACL.
-     *
-     * @param acl null for the open ACL
-     * @param version the expected ACL version, or -1 for any
-     */
-    record KeepAcl(String path, @Nullable List<Acl> acl, int version) implements SmallLocalRequest {
-        @Override
-        public <C> ServerReply answeredBy(Answerer<C> answerer, C client) {
-            return answerer.keepAcl(client, this);
         }
     }
 

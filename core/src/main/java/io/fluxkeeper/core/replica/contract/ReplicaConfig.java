@@ -12,8 +12,6 @@ import io.fluxkeeper.core.memory.MemoryBudgets;
  * @param tickMillis the length of a tick, used to convert session timeouts and flush intervals
  * @param bounds the limits on the replica's queues
  * @param version the software version, shown in the status
- * @param upgradesNewEnsemble whether the first leader of a new ensemble raises the semantics version to the newest that
- *     all peers support. This is safe because a new ensemble has no data that an older release must read
  * @param checkpoints when dirty rows are flushed to the store
  * @param access this peer's access control settings
  */
@@ -23,32 +21,10 @@ public record ReplicaConfig(
         int tickMillis,
         Bounds bounds,
         String version,
-        boolean upgradesNewEnsemble,
         CheckpointBounds checkpoints,
         PeerAccess access) {
-    public ReplicaConfig(
-            Ensemble ensemble,
-            long incarnation,
-            int tickMillis,
-            Bounds bounds,
-            String version,
-            boolean upgradesNewEnsemble,
-            CheckpointBounds checkpoints) {
-        this(ensemble, incarnation, tickMillis, bounds, version, upgradesNewEnsemble, checkpoints, PeerAccess.DEFAULT);
-    }
-
-    public ReplicaConfig(
-            Ensemble ensemble,
-            long incarnation,
-            int tickMillis,
-            Bounds bounds,
-            String version,
-            boolean upgradesNewEnsemble) {
-        this(ensemble, incarnation, tickMillis, bounds, version, upgradesNewEnsemble, CheckpointBounds.DEFAULT);
-    }
-
     public ReplicaConfig(Ensemble ensemble, long incarnation, int tickMillis, Bounds bounds, String version) {
-        this(ensemble, incarnation, tickMillis, bounds, version, false);
+        this(ensemble, incarnation, tickMillis, bounds, version, CheckpointBounds.DEFAULT, PeerAccess.DEFAULT);
     }
 
     /**

@@ -255,9 +255,9 @@ public sealed interface ReplicaInput {
     /**
      * A peer of this ensemble has reached this one, whether or not it got a link.
      *
-     * @param dialled the {@code HOST:PEERPORT} that the caller used; null if its release does not say
+     * @param dialled the {@code HOST:PEERPORT} that the caller used
      */
-    record Called(PeerId caller, @Nullable String dialled) implements ReplicaInput {
+    record Called(String dialled) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onCalled(this);

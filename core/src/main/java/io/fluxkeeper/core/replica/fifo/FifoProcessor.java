@@ -97,7 +97,7 @@ public final class FifoProcessor
                 queues.computeIfAbsent(input.connection(), connection -> new FifoQueue(connection, this::answered));
         if (!queue.isEnded()) {
             queue.identities = input.identities();
-            FifoRequest request = input.request().knownTo(context.state.semanticsVersion());
+            FifoRequest request = input.request();
             if (context.readOnly.includes(queue.connection)) {
                 request = ReadOnlySessions.localFormOf(request);
             }

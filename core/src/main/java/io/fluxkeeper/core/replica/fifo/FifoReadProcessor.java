@@ -49,14 +49,7 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
     @Override
     public ServerReply refuse(FifoQueue queue, FifoRequest.Refuse request) {
         return new Refused(
-                context.state.applied(),
-                request.code(),
-                request.path(),
-                request.path(),
-                request.failedOperation(),
-                null,
-                null,
-                null);
+                context.state.applied(), request.code(), request.path(), request.path(), null, null, null, null);
     }
 
     @Override
@@ -107,11 +100,6 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
                 queue.identities,
                 request,
                 context.config.access().strict());
-    }
-
-    @Override
-    public ServerReply keepAcl(FifoQueue queue, FifoRequest.KeepAcl request) {
-        return ZooKeeperQueries.answer(context.state, request);
     }
 
     @Override

@@ -45,8 +45,7 @@ final class ReadOnlySessions {
         if (state.session(session) == null && session.value() > applied.value() && session.value() < FIRST_ID) {
             return Refused.of(applied, ErrorCode.PEER_BEHIND, "the session is newer than this peer's state");
         }
-        byte[] keys = SessionKeys.keysAtZooKeeperPort(
-                session, connect.password(), from.identities(), state.semanticsVersion());
+        byte[] keys = SessionKeys.keysAtZooKeeperPort(session, connect.password(), from.identities());
         if (!state.mayAttach(session, keys)) {
             return Refusals.sessionExpired(applied, session);
         }

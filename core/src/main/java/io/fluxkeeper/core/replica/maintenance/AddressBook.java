@@ -10,11 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +31,6 @@ final class AddressBook {
     private final SortedMap<PeerId, String> configured;
     private final OwnAddresses ownAddresses;
 
-    /** The peers before 0.7.0 that have reached this one. They do not say at which address. */
-    private final Set<PeerId> olderCallers = new TreeSet<>();
-
     /** The latest announcement from each connected peer. */
     private final SortedMap<PeerId, AddressAnnouncement> announced = new TreeMap<>();
 
@@ -51,8 +46,8 @@ final class AddressBook {
     }
 
     /** Records that a peer has reached this one, and returns whether that is news. */
-    boolean called(PeerId caller, @Nullable String dialled) {
-        boolean isNew = dialled == null ? olderCallers.add(caller) : ownAddresses.onReachedAt(dialled);
+    boolean called(String dialled) {
+        boolean isNew = ownAddresses.onReachedAt(dialled);
         announced.values().forEach(this::learnOwnEntry);
         return isNew;
     }
@@ -195,24 +190,20 @@ final class AddressBook {
     List<PeerId> listingSelfElsewhere(@Nullable MemberList ownList) {
         List<PeerId> peers = new ArrayList<>();
         announced.forEach((peer, announcement) -> {
-            if (listsSelfElsewhere(peer, announcement, ownList)) {
+            if (listsSelfElsewhere(announcement, ownList)) {
                 peers.add(peer);
             }
         });
         return peers;
     }
 
-    boolean listsSelfElsewhere(PeerId peer, AddressAnnouncement announcement, @Nullable MemberList ownList) {
+    boolean listsSelfElsewhere(AddressAnnouncement announcement, @Nullable MemberList ownList) {
         String listed = ownEntryIn(announcement.list());
         if (listed == null || !configured.containsKey(self) || ownAddresses.contains(listed)) {
             return false;
         }
         boolean isFlag = !announcement.listZxid().isAfter(Zxid.ZERO);
-        if (ownList != null) {
-            return !isFlag && !isListedAt(ownList, self, listed); // a member list overrides flags
-        }
-        return !isFlag
-                || !olderCallers.contains(peer); // a peer without a member list dials only the address in its flag
+        return ownList == null || (!isFlag && !isListedAt(ownList, self, listed)); // a member list overrides flags
     }
 
     /** The latest announcement of a connected peer. */

@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.replica.maintenance;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
@@ -58,7 +57,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
     private final Consumer<ReplicaEffect> effects;
     private final AddressBook addresses;
 
-    /** The links to peers that support address announcements. */
+    /** The links to the connected peers. */
     private final SortedMap<PeerId, Long> announcing = new TreeMap<>();
 
     /** The mzxid of the member list znode when this processor last read it; zero if it has not read a list. */
@@ -96,10 +95,8 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     public void linkUp(Input.LinkUp up) {
         forget(up.peer());
-        if (up.supportedVersion() >= SemanticsVersion.ADDRESS_ANNOUNCEMENTS) {
-            announcing.put(up.peer(), up.link());
-            announce(up.peer(), up.link());
-        }
+        announcing.put(up.peer(), up.link());
+        announce(up.peer(), up.link());
     }
 
     public void linkDown(Input.LinkDown down) {
@@ -137,12 +134,10 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     public void called(ReplicaInput.Called call) {
         String before = addresses.ownAddress(wanted);
-        if (!addresses.called(call.caller(), call.dialled())) {
+        if (!addresses.called(call.dialled())) {
             return;
         }
-        avoided.entrySet()
-                .removeIf(peer -> !addresses.listsSelfElsewhere(
-                        peer.getKey(), peer.getValue().reason(), wanted));
+        avoided.values().removeIf(avoidance -> !addresses.listsSelfElsewhere(avoidance.reason(), wanted));
         if (wanted != null && !Objects.equals(before, addresses.ownAddress(wanted))) {
             context.config.ensemble().setAtListedAddress(addresses.isSelfAtListedAddress(wanted));
             announcing.forEach(this::announce);
@@ -212,7 +207,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
     @Override
     public void endOfBatch() {
         readList();
-        boolean serves = context.status.serving();
+        boolean serves = context.consensusStatus.serving();
         if (!serves) {
             avoidIfReplaced();
         }
@@ -256,9 +251,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     private void readList() {
         Znode znode = context.state.tree().get(MemberList.PATH);
-        if (znode != null
-                && context.state.semanticsVersion() >= SemanticsVersion.MEMBERS
-                && !znode.mzxid().equals(listZxid)) {
+        if (znode != null && context.state.hasReservedPaths() && !znode.mzxid().equals(listZxid)) {
             listZxid = znode.mzxid();
             MemberList list = MemberList.of(znode.data()); // cannot fail: the list was validated before it was logged
             // A list that replaces a trusted one while this peer runs cannot have come with a copied directory.

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.maintenance;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.sequencer.LeaderSequencer;
@@ -54,7 +53,7 @@ public final class SpaceReclaimer implements ReplicaProcessor {
             pending = 0;
             return;
         }
-        if (deleted && context.state.semanticsVersion() >= SemanticsVersion.CHANGE_LOG_TRUNCATION) {
+        if (deleted) {
             pending = TRUNCATIONS;
         }
         if (pending > 0 && context.tick >= dueTick && truncateChangeLog()) {
@@ -87,8 +86,7 @@ public final class SpaceReclaimer implements ReplicaProcessor {
     }
 
     private boolean truncateChangeLog() {
-        return context.state.semanticsVersion() >= SemanticsVersion.CHANGE_LOG_TRUNCATION
-                && propose(new Transaction.TruncateChangeLog());
+        return propose(new Transaction.TruncateChangeLog());
     }
 
     /** Proposes a transaction that may use the disk's reserve. Returns false if this peer cannot propose it now. */

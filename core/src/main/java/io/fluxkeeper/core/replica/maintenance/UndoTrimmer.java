@@ -1,12 +1,10 @@
 package io.fluxkeeper.core.replica.maintenance;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
-import io.fluxkeeper.core.replica.sequencer.FeatureVersionGate;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.undo.UndoLog;
 import java.util.List;
@@ -16,16 +14,11 @@ import java.util.stream.Collectors;
 
 /**
  * Shrinks the undo log to what the disks of the leader and of a quorum can afford, by dropping its oldest blocks. Writes wait for no other
- * disk, so another voter's shortage only stops the log from growing. It uses only transactions of {@link SemanticsVersion#UNDO}. A peer
+ * disk, so another voter's shortage only stops the log from growing. A peer
  * repeats its request until it is met, so a new leader needs to inherit nothing.
  */
 public final class UndoTrimmer implements ReplicaProcessor {
     private static final int DROPS_PER_TICK_MAX = 256;
-
-    /** An older release cannot say what it affords. While writes are rejected, the log then loses this fraction in each interval. */
-    private static final int BLIND_DIVISOR = 4;
-
-    private static final int BLIND_INTERVAL_MILLIS = 12_000;
 
     /** A request that is not repeated for this long has lapsed. */
     private static final int REQUEST_MILLIS = 1_000;
@@ -38,26 +31,21 @@ public final class UndoTrimmer implements ReplicaProcessor {
 
     private final ReplicaContext context;
     private final SpaceReclaimer reclaimer;
-    private final FeatureVersionGate versions;
 
     private final Map<PeerId, Request> requests = new TreeMap<>();
-    private long blindBytesMax = NO_LIMIT;
     private Zxid lastProposed = Zxid.ZERO;
-    private long blindDueTick;
     private long warningDueTick;
 
-    public UndoTrimmer(ReplicaContext context, SpaceReclaimer reclaimer, FeatureVersionGate versions) {
+    public UndoTrimmer(ReplicaContext context, SpaceReclaimer reclaimer) {
         this.context = context;
         this.reclaimer = reclaimer;
-        this.versions = versions;
     }
 
     /** Passes this peer's request to the leader, which may be this peer. */
     void request(long bytesMax, long ceiling) {
         if (context.isLeading()) {
             remember(context.config.ensemble().self(), bytesMax, ceiling);
-        } else if (context.isFollowing()
-                && versions.supports(context.status.leader(), SemanticsVersion.UNDO_DISK_BUDGET)) {
+        } else if (context.isFollowing()) {
             context.sendToLeader(new ReplicaMessage.UndoBudget(context.status.epoch(), bytesMax, ceiling));
         }
     }
@@ -80,7 +68,6 @@ public final class UndoTrimmer implements ReplicaProcessor {
     @Override
     public void leaderLost() {
         requests.clear();
-        blindBytesMax = NO_LIMIT;
         lastProposed = Zxid.ZERO;
     }
 
@@ -90,15 +77,9 @@ public final class UndoTrimmer implements ReplicaProcessor {
             return;
         }
         UndoLog log = context.state.undo();
-        if (!context.broadcast.hasDiskSpace()
-                && context.tick >= blindDueTick
-                && versions.hasPeerBefore(SemanticsVersion.UNDO_DISK_BUDGET)) {
-            blindDueTick = context.tick + context.ticksOf(BLIND_INTERVAL_MILLIS);
-            blindBytesMax = log.weight() - log.weight() / BLIND_DIVISOR;
-        }
-        long weightMax = Math.min(blindBytesMax, requestedBytesMax(log.weight()));
-        if (log.weight() <= weightMax || !log.canGiveUp() || !proposeDrops(log, weightMax)) {
-            blindBytesMax = NO_LIMIT;
+        long weightMax = requestedBytesMax(log.weight());
+        if (log.weight() > weightMax && log.canGiveUp()) {
+            proposeDrops(log, weightMax);
         }
     }
 
@@ -118,17 +99,20 @@ public final class UndoTrimmer implements ReplicaProcessor {
         return request == null ? NO_LIMIT : request.bytesMax;
     }
 
-    /** Returns whether to continue once these drops are applied. */
-    private boolean proposeDrops(UndoLog log, long weightMax) {
+    private void proposeDrops(UndoLog log, long weightMax) {
         List<String> oldest = log.oldestBlocks(log.weight() - weightMax, DROPS_PER_TICK_MAX);
         Zxid before = lastProposed;
-        boolean all = oldest.isEmpty()
-                ? propose(new Transaction.ShrinkUndoLog()) // the records that are in no block yet
-                : oldest.stream().allMatch(key -> propose(new Transaction.ReplaceUndoBlock(key, null)));
+        if (oldest.isEmpty()) {
+            propose(new Transaction.ShrinkUndoLog()); // the records that are in no block yet
+        }
+        for (String key : oldest) {
+            if (!propose(new Transaction.ReplaceUndoBlock(key, null))) {
+                break;
+            }
+        }
         if (!lastProposed.equals(before)) {
             warn(log.weight(), weightMax);
         }
-        return all && oldest.size() == DROPS_PER_TICK_MAX;
     }
 
     private void warn(long weight, long weightMax) {
@@ -141,7 +125,7 @@ public final class UndoTrimmer implements ReplicaProcessor {
                 .map(peer -> "peer " + peer.value())
                 .collect(Collectors.joining(" and "));
         context.output.warn("Dropping the oldest past: disk space is short on "
-                + (askers.isEmpty() ? "a peer of an older release" : askers)
+                + askers
                 + ". The undo log shrinks from " + weight + " to at most " + weightMax
                 + " bytes. Free disk space there to keep the rest");
     }

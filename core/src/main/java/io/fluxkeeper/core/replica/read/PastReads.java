@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.read;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.past.PastReader;
 import io.fluxkeeper.core.past.PastScan;
@@ -93,17 +92,10 @@ final class PastReads {
     }
 
     private static ServerReply whyDisabled(StateMachine state) {
-        int version = state.semanticsVersion();
-        return version < SemanticsVersion.UNDO
-                ? ServerReply.Refused.of(
-                        state.applied(),
-                        ErrorCode.UNIMPLEMENTED,
-                        "reading the past requires semantics version " + SemanticsVersion.UNDO
-                                + ", but this ensemble is at version " + version)
-                : ServerReply.Refused.of(
-                        state.applied(),
-                        ErrorCode.PAST_INCOMPLETE,
-                        "this ensemble keeps no past, because its setting " + SettingDefinition.UNDO_MILLIS + " is 0");
+        return ServerReply.Refused.of(
+                state.applied(),
+                ErrorCode.PAST_INCOMPLETE,
+                "this ensemble keeps no past, because its setting " + SettingDefinition.UNDO_MILLIS + " is 0");
     }
 
     private void step(Running scanning, ClientRequest.GetPast request) {

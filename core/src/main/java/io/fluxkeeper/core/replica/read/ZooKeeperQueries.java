@@ -4,7 +4,6 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
-import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.state.StateMachine;
@@ -16,10 +15,7 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Answers the ZooKeeper queries that have no equivalent in the native API. */
 public final class ZooKeeperQueries {
@@ -107,29 +103,6 @@ public final class ZooKeeperQueries {
                 .filter(path -> path.startsWith(prefix))
                 .toList();
         return new ServerReply.Paths(state.applied(), owned);
-    }
-
-    public static ServerReply answer(StateMachine state, FifoRequest.KeepAcl keep) {
-        String path = keep.path();
-        Znode znode = state.tree().get(path);
-        if (znode == null) {
-            return noNode(state, path);
-        }
-        int version = znode.stat().aversion();
-        if (keep.version() != Operation.ANY_VERSION && keep.version() != version) {
-            return refused(state, ErrorCode.BAD_VERSION, path, "has ACL version " + version);
-        }
-        return aclEntries(keep.acl()).equals(aclEntries(znode.acl()))
-                ? new ServerReply.Existence(state.applied(), znode.stat())
-                : refused(
-                        state,
-                        ErrorCode.UNIMPLEMENTED,
-                        path,
-                        "cannot be given a new ACL: the ensemble's semantics version is too old to change ACLs");
-    }
-
-    private static Set<Acl> aclEntries(@Nullable List<Acl> acl) {
-        return acl == null ? Set.of(Acl.OPEN) : new HashSet<>(acl);
     }
 
     private static ServerReply noNode(StateMachine state, String path) {

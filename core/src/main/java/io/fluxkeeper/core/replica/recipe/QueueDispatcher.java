@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.recipe;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.ElementName;
 import io.fluxkeeper.core.layout.QueueLayout;
@@ -83,7 +82,6 @@ final class QueueDispatcher {
     private final WriteProcessor writes;
     private final Map<String, Queue> queues = new LinkedHashMap<>();
     private final Set<Queue> changed = new LinkedHashSet<>();
-    private int semanticsVersion;
 
     QueueDispatcher(ReplicaContext context, RecipeStreams streams, Attachments attachments, WriteProcessor writes) {
         this.context = context;
@@ -180,10 +178,8 @@ final class QueueDispatcher {
     }
 
     void tick() {
-        boolean rulesChanged = semanticsVersion != context.state.semanticsVersion();
-        semanticsVersion = context.state.semanticsVersion();
         for (Queue queue : queues.values()) {
-            if (rulesChanged || queue.wakeMillis <= nowMillis() || queue.retryTick <= context.tick) {
+            if (queue.wakeMillis <= nowMillis() || queue.retryTick <= context.tick) {
                 changed.add(queue);
             }
         }
@@ -227,9 +223,7 @@ final class QueueDispatcher {
             return counts;
         }
         long now = nowMillis();
-        boolean passesAvoided = context.state.semanticsVersion() >= SemanticsVersion.QUEUE_PROGRESS;
-        QueueOffer available =
-                scan.offer(CLAIMING_MAX, passesAvoided ? QueueScan.AVOIDED_MAX : QueueScan.AVOIDED_MAX_V7, now);
+        QueueOffer available = scan.offer(CLAIMING_MAX, QueueScan.AVOIDED_MAX, now);
         queue.claiming.forEach(consumer -> available.take(consumer.name(), consumer.claiming));
         for (Iterator<ConsumerStream> idle = queue.idle.iterator(); idle.hasNext() && available.hasMore(); ) {
             ConsumerStream consumer = idle.next();

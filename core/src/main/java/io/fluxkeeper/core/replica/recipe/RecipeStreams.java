@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.recipe;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -122,12 +121,6 @@ public final class RecipeStreams implements ReplicaProcessor {
         if (request.stamp() != null) {
             return null; // the write is checked, and its rejection ends the stream
         }
-        if (context.state.semanticsVersion() < SemanticsVersion.RECIPES) {
-            return Refused.of(
-                    applied,
-                    ErrorCode.UNIMPLEMENTED,
-                    "this stream requires semantics version " + SemanticsVersion.RECIPES);
-        }
         for (Operation operation : request.operations()) {
             String invalid = RecipeChecks.violation((RecipeOperation) operation);
             if (invalid != null) {
@@ -153,8 +146,7 @@ public final class RecipeStreams implements ReplicaProcessor {
             return;
         }
         List<ZnodePath> nodes = stream.findNodes();
-        // A repeated cxid can name a write from before the version that has these streams.
-        boolean intact = !nodes.isEmpty() && context.state.semanticsVersion() >= SemanticsVersion.RECIPES;
+        boolean intact = !nodes.isEmpty();
         for (ZnodePath node : nodes) {
             intact &= owns(stream, node, token);
         }

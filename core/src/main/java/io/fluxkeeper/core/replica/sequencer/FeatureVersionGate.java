@@ -2,7 +2,6 @@ package io.fluxkeeper.core.replica.sequencer;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
-import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -13,12 +12,9 @@ import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
-import io.fluxkeeper.core.tree.ReservedPaths;
-import io.fluxkeeper.core.znode.QuotaPaths;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +26,12 @@ import org.jspecify.annotations.Nullable;
  * wait for the entry to commit.
  */
 public final class FeatureVersionGate {
-    private static final String HOW_TO_RAISE = "`fluxkeeper settings " + SemanticsVersion.SETTING + "="
-            + SemanticsVersion.CHANGEABLE_SETTINGS
-            + "` raises the version irreversibly: older releases can then no longer read the data";
-
     private record Linked(long link, int supportedVersion) {}
 
     private final ReplicaContext context;
+
+    /** The newest version that this peer's release supports. */
+    private final int supported;
 
     /** Drops the unsent messages of a link. */
     private final ObjLongConsumer<PeerId> dropUnsent;
@@ -49,12 +44,10 @@ public final class FeatureVersionGate {
     /** The value of {@link #needed} last reported to the host. */
     private int reported = SemanticsVersion.FOUNDING;
 
-    /** Whether this peer is the first leader of a new ensemble and has not raised the semantics version yet. */
-    private boolean bootstrapping;
-
     /** @param needed the semantics version required by the log and the state at startup */
     public FeatureVersionGate(ReplicaContext context, int needed, ObjLongConsumer<PeerId> dropUnsent) {
         this.context = context;
+        this.supported = context.state.supportedVersion();
         this.needed = needed;
         this.dropUnsent = dropUnsent;
     }
@@ -69,7 +62,7 @@ public final class FeatureVersionGate {
      * @return false if the link is being closed; no other component may use it then
      */
     public boolean linkUp(PeerId peer, long link, int supportedVersion, List<ReplicaEffect> effects) {
-        if (supportedVersion < needed) {
+        if (supportedVersion < requiredOfPeers()) {
             effects.add(new ReplicaEffect.Disconnect(peer, link, tooOld(peer, supportedVersion)));
             return false;
         }
@@ -84,41 +77,25 @@ public final class FeatureVersionGate {
         }
     }
 
-    /** Whether the release of any connected peer lacks the version. */
-    public boolean hasPeerBefore(int version) {
-        return linked.values().stream().anyMatch(of -> of.supportedVersion < version);
+    private int requiredOfPeers() {
+        return Math.max(needed, SemanticsVersion.OLDEST_SERVED);
     }
 
-    /** Whether that peer is connected, and its release supports the version. */
-    public boolean supports(@Nullable PeerId peer, int version) {
-        Linked of = peer == null ? null : linked.get(peer);
-        return of != null && of.supportedVersion >= version;
+    /** What the operator must do if that leader does not raise an old state by itself; otherwise null. */
+    public @Nullable String adviceOnRaise(@Nullable PeerId leader) {
+        Linked of = leader == null ? null : linked.get(leader);
+        return of == null || of.supportedVersion > SemanticsVersion.OLDEST_SERVED
+                ? null
+                : "clients are served only from semantics version " + SemanticsVersion.OLDEST_SERVED
+                        + " on: upgrade the leader, peer " + leader + ", or run `fluxkeeper settings "
+                        + SemanticsVersion.SETTING + "=" + SemanticsVersion.OLDEST_SERVED + "` there";
     }
 
-    /**
-     * Called when this peer becomes leader.
-     *
-     * @param lastLogged the last zxid in this peer's log; zero if the ensemble is new
-     */
-    public void leading(Zxid lastLogged) {
-        bootstrapping = context.config.upgradesNewEnsemble() && lastLogged.equals(Zxid.ZERO);
-    }
-
-    /** Raises the semantics version of a new ensemble once all its peers are connected. */
-    public void tick(LeaderSequencer sequencer) {
-        int newest = context.state.supportedVersion();
-        if (bootstrapping && context.isLeading() && sequencer.isOpen(context.state) && checkUpgrade(newest) == null) {
-            Transaction.Origin origin = context.ownOrigin();
-            SortedMap<String, Long> changes = new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) newest));
-            if (newest >= SemanticsVersion.ACCESS_CONTROL) {
-                changes.put(
-                        SettingDefinition.ENFORCE_ACLS, 1L); // safe: a new ensemble has no existing clients to break
-            }
-            Transaction.Body raise = new Transaction.ChangeSettings(changes);
-            bootstrapping = sequencer.propose(
-                            EncodedTransaction.of(origin, raise), context.nowMillis, context.state, context.effects)
-                    == null;
-        }
+    /** The newest version that this peer and all connected peers support. */
+    int supportedByLinkedPeers() {
+        return linked.values().stream()
+                .mapToInt(Linked::supportedVersion)
+                .reduce(supported, Math::min);
     }
 
     /** Raises the required semantics version to that of a newly installed snapshot. */
@@ -134,7 +111,7 @@ public final class FeatureVersionGate {
         byte[] payload = record instanceof DurableRecord.Append append
                 ? append.entry().payload()
                 : record instanceof DurableRecord.Accepted accepted ? accepted.payload() : null;
-        if (payload != null && TransactionCodec.isNew(payload)) {
+        if (payload != null) {
             need(TransactionCodec.semanticsVersionOf(payload), effects);
         }
     }
@@ -165,29 +142,17 @@ public final class FeatureVersionGate {
 
     private String tooOld(PeerId peer, int supportedVersion) {
         return "peer " + peer + " supports only semantics version " + supportedVersion + ", but this ensemble needs "
-                + needed + ": upgrade that peer";
-    }
-
-    /** On a follower: returns an error if the leader is too old for the transaction; otherwise null. */
-    public @Nullable String checkForward(EncodedTransaction encoded) {
-        PeerId leader = context.status.leader();
-        Linked of = leader == null ? null : linked.get(leader);
-        return !encoded.isNew() || of != null && of.supportedVersion >= SemanticsVersion.CHANGEABLE_SETTINGS
-                ? null
-                : "the leader, peer " + leader + ", runs a release that cannot change settings: upgrade that peer";
+                + requiredOfPeers() + ": upgrade that peer";
     }
 
     /** On the leader: returns why the transaction must not be proposed; null if it may be. */
     public LeaderSequencer.@Nullable ProposalRejection checkPropose(EncodedTransaction encoded) {
-        if (!encoded.isNew()) {
+        if (encoded.isClientRequest()) {
             return null;
         }
         String why;
         try {
             Transaction.Body body = encoded.decode().body();
-            if (body instanceof Transaction.When || body instanceof Transaction.Claim) {
-                return null; // the forwarding peer has already checked the semantics version
-            }
             why = body instanceof Transaction.ChangeSettings change
                     ? checkSettingsChange(change)
                     : "the leader does not accept this transaction type from clients";
@@ -199,38 +164,9 @@ public final class FeatureVersionGate {
     }
 
     private @Nullable String checkSettingsChange(Transaction.ChangeSettings change) {
-        int currentVersion = context.state.semanticsVersion();
-        if (!change.changes().containsKey(SemanticsVersion.SETTING)) {
-            return currentVersion >= SemanticsVersion.CHANGEABLE_SETTINGS
-                    ? null
-                    : "changing settings requires semantics version " + SemanticsVersion.CHANGEABLE_SETTINGS
-                            + ", but this ensemble is at version " + currentVersion + ": " + HOW_TO_RAISE;
-        }
-        if (change.semanticsVersion() <= currentVersion) {
+        int version = change.semanticsVersion();
+        if (version <= context.state.semanticsVersion()) {
             return null;
-        }
-        String why = checkUpgrade(change.semanticsVersion());
-        return why == null ? checkDormantQuotas(currentVersion, change.semanticsVersion()) : why;
-    }
-
-    /**
-     * Returns an error if a quota exists and the new semantics version would turn on quota enforcement; otherwise null.
-     * The existing quota has never been enforced, and could suddenly cause writes to be rejected.
-     */
-    private @Nullable String checkDormantQuotas(int currentVersion, int version) {
-        String limited = context.state.tree().quotas().anyPath();
-        return limited == null || currentVersion >= SemanticsVersion.QUOTAS || version < SemanticsVersion.QUOTAS
-                ? null
-                : "the quota " + QuotaPaths.limits(limited) + " is not enforced yet, but semantics version "
-                        + SemanticsVersion.QUOTAS + " would enforce it on " + limited
-                        + ": delete the quota, raise the version, then set the quota again";
-    }
-
-    private @Nullable String checkUpgrade(int version) {
-        String conflictingPath =
-                ReservedPaths.findConflict(context.state.tree(), context.state.semanticsVersion(), version);
-        if (conflictingPath != null) {
-            return ReservedPaths.conflictMessage(conflictingPath);
         }
         for (PeerSupport peer : peers()) {
             if (peer.supportedVersion == null) {
@@ -257,7 +193,7 @@ public final class FeatureVersionGate {
             Linked of = linked.get(peer);
             Integer others = of == null ? null : of.supportedVersion;
             peers.add(new PeerSupport(
-                    peer, peer.equals(self()) ? Integer.valueOf(context.state.supportedVersion()) : others));
+                    peer, peer.equals(self()) ? Integer.valueOf(supported) : others));
         }
         return peers;
     }
@@ -282,8 +218,7 @@ public final class FeatureVersionGate {
                     ? new ServerReply.SettingValue(name, value, value, possible)
                     : new ServerReply.SettingValue(name, value, null, null);
         }
-        boolean canChange = context.state.semanticsVersion() >= SemanticsVersion.CHANGEABLE_SETTINGS;
-        return canChange && setting != null && setting.isChangeable()
+        return setting != null && setting.isChangeable()
                 ? new ServerReply.SettingValue(name, value, setting.min(), setting.max())
                 : new ServerReply.SettingValue(name, value, null, null);
     }

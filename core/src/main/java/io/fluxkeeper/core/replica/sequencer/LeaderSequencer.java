@@ -98,6 +98,11 @@ public final class LeaderSequencer {
 
     /** Whether this peer is the leader and is ready for requests. Until then, callers must queue their requests. */
     public boolean isOpen(StateMachine state) {
+        return state.isServable() && isEstablished(state);
+    }
+
+    /** Whether this peer is the leader, has applied the entries of earlier epochs, and may propose. */
+    boolean isEstablished(StateMachine state) {
         if (!open || state.applied().compareTo(openAfter) < 0) {
             return false;
         }
@@ -199,7 +204,7 @@ public final class LeaderSequencer {
     }
 
     /**
-     * Timestamps a transaction and proposes it. Call only while {@link #isOpen}.
+     * Timestamps a transaction and proposes it. Call only while {@link #isOpen}, except to raise the version.
      *
      * @return its zxid; null if too many proposals are in flight or this leader is stepping down
      */

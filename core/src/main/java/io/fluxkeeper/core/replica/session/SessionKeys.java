@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.session;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.session.ZooKeeperSessions;
 import io.fluxkeeper.core.znode.Identity;
@@ -23,13 +22,9 @@ public final class SessionKeys {
 
     private SessionKeys() {}
 
-    /**
-     * Derives the key (password hash) that is logged for a new session.
-     *
-     * @param semanticsVersion a version that every peer supports
-     */
-    public static byte[] keyForOpen(byte[] password, List<Identity> identities, int semanticsVersion) {
-        return owners(identities, semanticsVersion)
+    /** Derives the key (password hash) that is logged for a new session. */
+    public static byte[] keyForOpen(byte[] password, List<Identity> identities) {
+        return owners(identities)
                 .findFirst()
                 .map(owner -> ofOwner(password, owner))
                 .orElseGet(() -> ofPassword(password));
@@ -40,30 +35,22 @@ public final class SessionKeys {
      * know who owns the session, so there is one key for the password alone and one for each identity that could be the
      * owner.
      */
-    public static byte[] keysForAttach(byte[] password, List<Identity> identities, int semanticsVersion) {
+    public static byte[] keysForAttach(byte[] password, List<Identity> identities) {
         ByteArrayOutputStream keys = new ByteArrayOutputStream();
         keys.writeBytes(ofPassword(password));
-        owners(identities, semanticsVersion).forEach(owner -> keys.writeBytes(ofOwner(password, owner)));
+        owners(identities).forEach(owner -> keys.writeBytes(ofOwner(password, owner)));
         return keys.toByteArray();
     }
 
     /** Like {@link #keysForAttach}, but also accepts ZooKeeper's password for a session that was taken over. */
-    public static byte[] keysAtZooKeeperPort(
-            SessionId session, byte[] password, List<Identity> identities, int semanticsVersion) {
+    public static byte[] keysAtZooKeeperPort(SessionId session, byte[] password, List<Identity> identities) {
         byte[] takenOver = ZooKeeperSessions.keyFor(session, password);
-        return takenOver != null ? takenOver : keysForAttach(password, identities, semanticsVersion);
+        return takenOver != null ? takenOver : keysForAttach(password, identities);
     }
 
-    /**
-     * The identities that may own a session, users first. Certificates are included only from {@link
-     * SemanticsVersion#USERS} on, because older peers accept only one key per request. Users are always included, even
-     * if this peer has not applied the version upgrade yet: a user can exist only if every peer supports users.
-     */
-    private static Stream<Identity> owners(List<Identity> identities, int semanticsVersion) {
-        Stream<Identity> users = withScheme(identities, Users.SCHEME);
-        return semanticsVersion < SemanticsVersion.USERS
-                ? users
-                : Stream.concat(users, withScheme(identities, CERTIFICATE));
+    /** The identities that may own a session, users first. */
+    private static Stream<Identity> owners(List<Identity> identities) {
+        return Stream.concat(withScheme(identities, Users.SCHEME), withScheme(identities, CERTIFICATE));
     }
 
     private static Stream<Identity> withScheme(List<Identity> identities, String scheme) {

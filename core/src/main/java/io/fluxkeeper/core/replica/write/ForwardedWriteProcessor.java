@@ -14,7 +14,8 @@ import java.util.ArrayDeque;
 /**
  * On the leader, handles writes forwarded by followers. Each write is either proposed or explicitly rejected, even
  * after this peer has lost leadership. Without a rejection, the follower would have to assume that the write may have
- * been proposed. A new leader queues forwarded writes until it has applied the log entries from earlier epochs.
+ * been proposed. A new leader queues forwarded writes until it has applied the log entries from earlier epochs,
+ * and any raise of the version.
  */
 public final class ForwardedWriteProcessor implements ReplicaProcessor {
     private record QueuedWrite(PeerId from, long link, ForwardedRequest request) {}
@@ -39,7 +40,7 @@ public final class ForwardedWriteProcessor implements ReplicaProcessor {
     }
 
     public void forwarded(PeerId from, long link, ForwardedRequest request) {
-        boolean leads = context.isLeading() && request.epoch() == context.status.epoch();
+        boolean leads = context.leadsEpoch(request.epoch());
         if (leads && queued.isEmpty() && sequencer.isOpen(context.state)) {
             submit(from, link, request);
         } else if (!leads || context.broadcast.availability() == Availability.HANDING_OVER) {

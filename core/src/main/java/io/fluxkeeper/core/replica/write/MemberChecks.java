@@ -1,10 +1,8 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.replica.write.WriteChecks.WriteRejection;
-import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.MemberList;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +12,7 @@ final class MemberChecks {
     private MemberChecks() {}
 
     /** Returns why a write to the member list is rejected; null if the write is valid or targets an unrelated znode. */
-    static @Nullable WriteRejection check(Operation operation, StateMachine state, AddressCheck addresses) {
+    static @Nullable WriteRejection check(Operation operation, AddressCheck addresses) {
         String path = operation.target();
         if (!path.startsWith(MemberList.PATH)) {
             return null; // the common case
@@ -22,17 +20,6 @@ final class MemberChecks {
         if (path.length() > MemberList.PATH.length()) {
             return path.charAt(MemberList.PATH.length()) == '/'
                     ? new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, MemberList.PATH + " cannot have children")
-                    : null;
-        }
-        boolean creates = operation instanceof Operation.Create;
-        if (state.semanticsVersion() < SemanticsVersion.MEMBERS) {
-            // In older versions this path is an ordinary znode, so only creating it is rejected.
-            return creates
-                    ? new WriteRejection(
-                            ErrorCode.UNIMPLEMENTED,
-                            path,
-                            "storing the member list requires semantics version " + SemanticsVersion.MEMBERS
-                                    + ", but this ensemble is at version " + state.semanticsVersion())
                     : null;
         }
         String violation = validate(operation, addresses);

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -50,11 +49,6 @@ final class NegativeVersions {
             return null;
         }
         String message = "the expected version must be -1 (any) or more, not " + expected;
-        String unsupported = FeatureChecks.check(
-                "an expected version below -1", SemanticsVersion.NEGATIVE_VERSIONS, state.semanticsVersion());
-        if (unsupported != null) {
-            return new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, message + "; " + unsupported);
-        }
         Znode znode = state.tree().get(path);
         boolean overflowed = znode != null
                 && state.mayRead(znode, caller.identities())

@@ -1,16 +1,14 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaPaths;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates a quota before it is logged. A malformed or unsupported quota would be stored but never enforced, and the
+ * Validates a quota before it is logged. A malformed quota would be stored but never enforced, and the
  * operator would wrongly believe that it is in effect.
  */
 final class QuotaChecks {
@@ -22,7 +20,7 @@ final class QuotaChecks {
     /**
      * Returns why a write of quota limits is rejected; null if the limits are valid or the operation writes no limits.
      */
-    static WriteChecks.@Nullable WriteRejection check(Operation operation, StateMachine state) {
+    static WriteChecks.@Nullable WriteRejection check(Operation operation) {
         String path = operation.target();
         if (!QuotaPaths.isLimits(path)) {
             return null; // the common case
@@ -35,13 +33,6 @@ final class QuotaChecks {
             data = create.data();
         } else {
             return null;
-        }
-        if (state.semanticsVersion() < SemanticsVersion.QUOTAS) {
-            return new WriteChecks.WriteRejection(
-                    ErrorCode.UNIMPLEMENTED,
-                    path,
-                    "quotas require semantics version " + SemanticsVersion.QUOTAS + ", but this ensemble is at version "
-                            + state.semanticsVersion());
         }
         if (QuotaPaths.limitedBy(path) == null) {
             return new WriteChecks.WriteRejection(

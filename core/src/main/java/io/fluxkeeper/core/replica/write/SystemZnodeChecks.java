@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.context.OperatorPolicy.Action;
@@ -33,8 +32,7 @@ final class SystemZnodeChecks {
             return null;
         }
         if (Users.isWithin(path)) {
-            // Before SemanticsVersion.USERS, a znode at this path is an ordinary znode and must be deletable.
-            return state.semanticsVersion() < SemanticsVersion.USERS ? Action.WRITE_SYSTEM_ZNODES : Action.ACCESS_USERS;
+            return Action.ACCESS_USERS;
         }
         if (operation instanceof Operation.Check || failsOnBuiltInZnode(operation)) {
             return null;

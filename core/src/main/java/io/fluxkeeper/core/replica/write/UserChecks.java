@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.replica.write.WriteChecks.WriteRejection;
@@ -14,19 +13,9 @@ final class UserChecks {
     private UserChecks() {}
 
     /** Returns why the operation is rejected; null if it is valid. */
-    static @Nullable WriteRejection check(Operation operation, int semanticsVersion) {
-        if (semanticsVersion < SemanticsVersion.USERS) {
-            // In older versions these paths are ordinary znodes, so only creating them is rejected.
-            return operation instanceof Operation.Create
-                    ? refusal(
-                            ErrorCode.UNIMPLEMENTED,
-                            operation,
-                            "users require semantics version " + SemanticsVersion.USERS
-                                    + ", but this ensemble is at version " + semanticsVersion)
-                    : null;
-        }
+    static @Nullable WriteRejection check(Operation operation) {
         String violation = validate(operation);
-        return violation == null ? null : refusal(ErrorCode.BAD_ARGUMENTS, operation, violation);
+        return violation == null ? null : new WriteRejection(ErrorCode.BAD_ARGUMENTS, operation.target(), violation);
     }
 
     private static @Nullable String validate(Operation operation) {
@@ -54,9 +43,5 @@ final class UserChecks {
         } catch (IllegalArgumentException invalidAccount) {
             return String.valueOf(invalidAccount.getMessage());
         }
-    }
-
-    private static WriteRejection refusal(ErrorCode code, Operation operation, String why) {
-        return new WriteRejection(code, operation.target(), why);
     }
 }

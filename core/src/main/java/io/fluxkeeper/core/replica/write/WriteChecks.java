@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -18,15 +17,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates a write before it is logged, and rejects features that the current semantics version lacks. Also expands
- * the {@code auth} scheme in ACLs, since only the client's own peer knows the client's identities.
+ * Validates a write before it is logged. Also expands the {@code auth} scheme in ACLs,
+ * since only the client's own peer knows the client's identities.
  */
 final class WriteChecks {
     /** Why a write is rejected. */
     record WriteRejection(ErrorCode code, String path, String message) {}
-
-    /** The largest write that fits in one peer frame. Releases without blob support accept nothing larger. */
-    private static final int ONE_FRAME_BYTES_MAX = 1_920 << 10;
 
     private final StateMachine state;
     private final OperatorPolicy operators;
@@ -58,33 +54,10 @@ final class WriteChecks {
                 return refusal;
             }
         }
-        return state.leavesValuesInJournal() ? null : checkSize(operations);
-    }
-
-    private @Nullable WriteRejection checkSize(List<Operation> operations) {
-        long bytes = 0;
-        for (Operation operation : operations) {
-            byte[] data = operation instanceof Operation.SetData set
-                    ? set.data()
-                    : operation instanceof Operation.Create create ? create.data() : null;
-            bytes += operation.target().length() + (data == null ? 0 : data.length);
-        }
-        return bytes <= ONE_FRAME_BYTES_MAX
-                ? null
-                : new WriteRejection(
-                        ErrorCode.TOO_LARGE,
-                        operations.get(0).target(),
-                        "writes of more than " + ONE_FRAME_BYTES_MAX + " bytes need semantics version "
-                                + SemanticsVersion.VALUES_IN_JOURNAL + ", but this ensemble is at version "
-                                + state.semanticsVersion());
+        return null;
     }
 
     private @Nullable WriteRejection checkConditions(List<Condition> conditions) {
-        String unsupported = FeatureChecks.checkSupported(conditions, state.semanticsVersion());
-        if (unsupported != null) {
-            return new WriteRejection(
-                    ErrorCode.UNIMPLEMENTED, conditions.get(0).path().value(), unsupported);
-        }
         for (Condition condition : conditions) {
             String path = condition.path().value();
             // A condition would reveal whether a user of that name exists.
@@ -98,10 +71,6 @@ final class WriteChecks {
 
     private @Nullable WriteRejection check(Operation operation) {
         String path = operation.target();
-        String unsupported = FeatureChecks.checkSupported(operation, state.semanticsVersion());
-        if (unsupported != null) {
-            return new WriteRejection(ErrorCode.UNIMPLEMENTED, path, unsupported);
-        }
         String invalid = operation instanceof RecipeOperation recipe ? RecipeChecks.violation(recipe) : null;
         if (invalid != null) {
             return new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, invalid);
@@ -112,13 +81,13 @@ final class WriteChecks {
             return denied;
         }
         if (Users.isWithin(path)) {
-            return UserChecks.check(operation, state.semanticsVersion());
+            return UserChecks.check(operation);
         }
-        WriteRejection members = MemberChecks.check(operation, state, addresses);
+        WriteRejection members = MemberChecks.check(operation, addresses);
         if (members != null) {
             return members;
         }
-        WriteRejection quota = QuotaChecks.check(operation, state);
+        WriteRejection quota = QuotaChecks.check(operation);
         if (quota != null) {
             return quota;
         }

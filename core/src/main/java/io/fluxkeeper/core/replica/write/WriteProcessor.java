@@ -18,7 +18,6 @@ import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ForwardedRequest;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
-import io.fluxkeeper.core.replica.sequencer.FeatureVersionGate;
 import io.fluxkeeper.core.replica.sequencer.LeaderSequencer;
 import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.replica.session.Attachments.Attachment;
@@ -42,11 +41,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteProcessor implements ReplicaProcessor {
     private static final byte[] NO_PASSWORD = {};
+    private static final String NO_QUORUM =
+            "this peer is not part of a quorum now; nothing was applied, try another peer";
 
     private final ReplicaContext context;
     private final Attachments attachments;
     private final LeaderSequencer sequencer;
-    private final FeatureVersionGate versions;
+
     private final AddressCheck addresses;
     private final WriteAdmission admission;
     private final PendingWrites pendingWrites;
@@ -68,15 +69,11 @@ public final class WriteProcessor implements ReplicaProcessor {
     private boolean leaderSteppingDown;
 
     public WriteProcessor(
-            ReplicaContext context,
-            Attachments attachments,
-            LeaderSequencer sequencer,
-            FeatureVersionGate versions,
-            AddressCheck addresses) {
+            ReplicaContext context, Attachments attachments, LeaderSequencer sequencer, AddressCheck addresses) {
+
         this.context = context;
         this.attachments = attachments;
         this.sequencer = sequencer;
-        this.versions = versions;
         this.addresses = addresses;
         this.admission = new WriteAdmission(
                 new ReplicaAdmission(context, attachments),
@@ -103,17 +100,17 @@ public final class WriteProcessor implements ReplicaProcessor {
                 reject(caller, null, 0, rejection);
                 return;
             }
-            byte[] key = SessionKeys.keyForOpen(freshPassword, caller.identities(), context.state.semanticsVersion());
+            byte[] key = SessionKeys.keyForOpen(freshPassword, caller.identities());
             Transaction.Body body = new Transaction.OpenSession(request.timeoutMillis(), key);
             enqueue(caller, null, 0, true, body, freshPassword, (Verdict.Cost) verdict);
         } else {
-            byte[] keys = SessionKeys.keysForAttach(password, caller.identities(), versions.needed());
+            byte[] keys = SessionKeys.keysForAttach(password, caller.identities());
             attach(caller, session, password, keys);
         }
     }
 
     public void attachAtZooKeeperPort(Caller caller, SessionId session, byte[] password) {
-        byte[] keys = SessionKeys.keysAtZooKeeperPort(session, password, caller.identities(), versions.needed());
+        byte[] keys = SessionKeys.keysAtZooKeeperPort(session, password, caller.identities());
         attach(caller, session, password, keys);
     }
 
@@ -152,8 +149,7 @@ public final class WriteProcessor implements ReplicaProcessor {
         Transaction.Body body = write.isConditional()
                 ? new Transaction.When(
                         stamp, generation, write.when(), then, checks.resolved(write.otherwise()), identities)
-                : new Transaction.Write(stamp, generation, write.listsResults(), then, identities)
-                        .knownTo(context.state.semanticsVersion()); // every peer supports the current version
+                : new Transaction.Write(stamp, generation, write.listsResults(), then, identities);
         admit(caller, body);
     }
 
@@ -166,6 +162,10 @@ public final class WriteProcessor implements ReplicaProcessor {
             Caller caller, @Nullable WriteStamp stamp, long generation, List<Operation> operations) {
         if (context.loadingSnapshot) {
             refuse(caller.handle(), ErrorCode.NOT_SERVING, StallEvictor.LOADING);
+            return true;
+        }
+        if (!context.state.isServable()) { // the checks of a write would use rules that are about to change
+            refuse(caller.handle(), ErrorCode.NOT_SERVING, NO_QUORUM);
             return true;
         }
         Verdict.Rejection rejection = admission.checkPaths(operations);
@@ -199,12 +199,6 @@ public final class WriteProcessor implements ReplicaProcessor {
             context.output.reply(
                     caller.handle(),
                     new Refused(context.state.applied(), why.code(), path, why.message(), null, null, null, null));
-            return;
-        }
-        Verdict.Rejection replyLimitRejection = admission.checkReply(
-                stamp, (long) why.path().length() + why.message().length());
-        if (replyLimitRejection != null) {
-            refuse(caller.handle(), replyLimitRejection.code(), replyLimitRejection.message());
             return;
         }
         Transaction.Body body = new Transaction.RefusedWrite(stamp, generation, why.code(), why.path(), why.message());
@@ -297,11 +291,6 @@ public final class WriteProcessor implements ReplicaProcessor {
                 onRejected(pending.number, refusal.code(), refusal.expected(), refusal.message());
             }
         } else if (context.isFollowing() && !leaderSteppingDown) {
-            String tooOld = versions.checkForward(pending.transaction);
-            if (tooOld != null) {
-                onRejected(pending.number, ErrorCode.UNIMPLEMENTED, 0, tooOld);
-                return;
-            }
             pending.submitted();
             context.sendToLeader(new ForwardedRequest(
                     context.status.epoch(),
@@ -381,10 +370,7 @@ public final class WriteProcessor implements ReplicaProcessor {
             return;
         }
         long before = context.tick - context.leaderWaitTicks();
-        rejectAll(
-                s -> !s.wasEverSubmitted() && s.receivedAtTick <= before,
-                ErrorCode.NOT_SERVING,
-                "this peer is not part of a quorum now; nothing was applied, try another peer");
+        rejectAll(s -> !s.wasEverSubmitted() && s.receivedAtTick <= before, ErrorCode.NOT_SERVING, NO_QUORUM);
         if (context.shouldRedirectClients() && disconnectedForOutage != context.notServingSinceTick) {
             disconnectedForOutage = context.notServingSinceTick;
             disconnectWriters();

@@ -21,6 +21,8 @@ class PaxosContractTest extends AtomicBroadcastContract {
     @Test
     void failoverCostsTheExpectedMessagesAndFsyncs() {
         Map<String, Integer> messages = Map.of(
+                "MembershipState",
+                6,
                 "Probe",
                 1,
                 "ProbeAnswer",

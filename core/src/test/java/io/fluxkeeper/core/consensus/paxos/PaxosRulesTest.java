@@ -118,6 +118,8 @@ class PaxosRulesTest {
     void aLearnerPromisesNothing() {
         PaxosScript peer = PaxosScript.learner(1, B1);
 
+        peer.persist().host.trace.clear(); // its own start
+
         peer.receive(TWO, prepare(B2, 1)).tick(50);
 
         assertThat(peer.host.trace).isEmpty();

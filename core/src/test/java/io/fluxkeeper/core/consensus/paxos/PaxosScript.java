@@ -64,7 +64,7 @@ final class PaxosScript {
     }
 
     PaxosScript link(PeerId other) {
-        host.handle(new Input.LinkUp(other, other.value()));
+        host.linkWithScripted(other);
         receive(other, new MembershipStatus(Membership.FOUNDED, ENSEMBLE));
         return this;
     }

@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.consensus.rounds;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.BroadcastHost;
@@ -24,8 +23,6 @@ final class ObservedEnsemble {
     /** Returns an ensemble in which all peers serve, and the first {@code voters} peers vote. */
     static BroadcastCluster serving(Algorithm algorithm, int peers, int voters, long seed) {
         BroadcastCluster cluster = algorithm == Algorithm.ZAB ? new ZabCluster(peers) : new PaxosCluster(peers, seed);
-        cluster.greets = true;
-        cluster.version = SemanticsVersion.RESTORED_VERSIONS;
         SortedSet<PeerId> first = new TreeSet<>(cluster.ids.subList(0, voters));
         for (BroadcastHost host : cluster.hosts()) {
             if (first.contains(host.id())) {

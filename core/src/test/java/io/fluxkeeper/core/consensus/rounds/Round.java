@@ -45,8 +45,8 @@ record Round(
         /** Only a snapshot can then bring a lagging peer up to date. */
         RESTART_WITH_TRIMMED_LOG,
         RESTART_WIPED,
-        /** The peer uses only the messages of semantics version 6, and has no synced ballot. */
-        RESTART_AS_OLDER_RELEASE,
+        /** The peer has no synced ballot, as in the data of a release before 0.6.0. */
+        RESTART_WITH_OLD_DATA,
         RESTART_ACCEPTING_LOSS
     }
 

@@ -43,7 +43,7 @@ final class SampledSchedules {
         voters = oneOf(List.of(1, 2, 3, 3, 3, 3, 4, 5));
         // Most schedules lack each of these, because they weaken what can be checked or drown out the other faults.
         allowInOneOf(3, Fault.RESTART_WIPED);
-        allowInOneOf(3, Fault.RESTART_AS_OLDER_RELEASE);
+        allowInOneOf(3, Fault.RESTART_WITH_OLD_DATA);
         allowInOneOf(5, Fault.RESTART_ACCEPTING_LOSS);
     }
 

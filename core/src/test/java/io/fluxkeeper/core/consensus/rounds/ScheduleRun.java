@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.consensus.rounds;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.BroadcastHost;
@@ -173,11 +172,7 @@ final class ScheduleRun implements BroadcastCluster.Observer {
                 restart(host, () -> {});
             }
             case RESTART_WIPED -> restart(host, host::wipe);
-            case RESTART_AS_OLDER_RELEASE ->
-                restart(host, () -> {
-                    host.versionMax = SemanticsVersion.EARLY_COMMIT - 1;
-                    host.disk().forgetSyncedBallot();
-                });
+            case RESTART_WITH_OLD_DATA -> restart(host, () -> host.disk().forgetSyncedBallot());
             case RESTART_ACCEPTING_LOSS -> restartAcceptingLoss(host);
         }
     }

@@ -47,9 +47,7 @@ final class Situations {
             record(Situation.READ_WHILE_JOINT, effect instanceof Effect.ReadIndexReady);
             record(Situation.WRITE_WHILE_JOINT, effect instanceof Effect.Deliver && host.role() == Role.LEADING);
             record(Situation.SNAPSHOT_WHILE_JOINT, effect instanceof Effect.InstallSnapshot);
-            record(
-                    Situation.OLDER_RELEASE_WHILE_JOINT,
-                    effect instanceof Effect.Deliver && host.versionMax < cluster.version);
+
             record(
                     Situation.LEARNER_ADMITTED_WHILE_JOINT,
                     effect instanceof Effect.Persist persist

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessage.Lane;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *  deaf 3                    silently drops all messages to peer 3
  *  crash 1, restart 1        kills or restarts the process; unsynced data is lost
  *  wipe 1                    empties the disk of a stopped peer
+ *  forget 1                  a stopped peer loses what it knows of the other peers' starts
  *  hand-over 1               asks peer 1 to transfer its leadership
  *  show live, hide live      shows or hides the messages of the live lane
  *  state                     prints the status of every peer
@@ -148,6 +150,7 @@ final class TranscriptPlayer {
             case "checkpoint" -> host(words[1]).checkpoint();
             case "crash" -> cluster().crash(host(words[1]));
             case "restart" -> cluster().restart(host(words[1]));
+            case "forget" -> host(words[1]).disk().forgetMembers();
             case "wipe" -> host(words[1]).wipe();
             case "hand-over" -> host(words[1]).handle(new Input.TransferLeadership());
             case "state" -> cluster().hosts().forEach(printer::state);
@@ -194,6 +197,10 @@ final class TranscriptPlayer {
         for (int i = 0; i < count; i++) {
             BroadcastCluster.Link link = cluster().link(from, to);
             PeerMessage message = link == null ? null : link.loseOne(from, lane);
+            while (message instanceof MembershipState) { // transcripts do not show it
+                cluster().host(to).handle(new Input.Received(from, link.number, message));
+                message = link.loseOne(from, lane);
+            }
             if (message == null) {
                 printer.say("nothing is under way");
                 return;

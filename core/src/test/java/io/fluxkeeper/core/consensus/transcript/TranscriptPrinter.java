@@ -6,6 +6,7 @@ import io.fluxkeeper.core.consensus.BroadcastHost;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints one line per event: a message is sent, a batch becomes durable, or an entry is delivered. Omits hashes, and
+ * Prints one line per event: a message is sent, a batch becomes durable, or an entry is delivered. Omits hashes, membership states, and
  * the live lane unless requested.
  */
 final class TranscriptPrinter implements BroadcastCluster.Observer {
@@ -41,7 +42,7 @@ final class TranscriptPrinter implements BroadcastCluster.Observer {
 
     @Override
     public void left(PeerId from, PeerId to, PeerMessage message) {
-        if (showLive || message.lane() == PeerMessage.Lane.LOG) {
+        if (!(message instanceof MembershipState) && (showLive || message.lane() == PeerMessage.Lane.LOG)) {
             say(from + " -> " + to + "  " + words(message));
         }
     }

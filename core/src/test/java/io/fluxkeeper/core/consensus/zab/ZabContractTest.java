@@ -29,15 +29,26 @@ class ZabContractTest extends AtomicBroadcastContract {
     @Test
     void failoverCostsTheExpectedMessagesAndFsyncs() {
         Map<String, Integer> messages = Map.of(
-                "Vote", 7,
-                "FollowerInfo", 1,
-                "LeaderInfo", 1,
-                "AckEpoch", 1,
-                "Diff", 1,
-                "SyncProgress", 1,
-                "NewLeader", 1,
-                "AckNewLeader", 1,
-                "UpToDate", 1);
+                "Vote",
+                7,
+                "MembershipState",
+                4,
+                "FollowerInfo",
+                1,
+                "LeaderInfo",
+                1,
+                "AckEpoch",
+                1,
+                "Diff",
+                1,
+                "SyncProgress",
+                1,
+                "NewLeader",
+                1,
+                "AckNewLeader",
+                1,
+                "UpToDate",
+                1);
 
         assertThat(costOfAFailOver()).isEqualTo(new Cost(messages, 4));
     }

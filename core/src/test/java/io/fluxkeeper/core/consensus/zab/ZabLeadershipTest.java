@@ -132,7 +132,7 @@ class ZabLeadershipTest {
         host.start();
         for (int other = 2; other <= 5; other++) {
             PeerId id = new PeerId(other);
-            host.handle(new Input.LinkUp(id, other));
+            host.linkWithScripted(id);
         }
         Candidate leader = new Candidate(3, Zxid.of(3, 1), new PeerId(5));
         host.handle(new Input.Received(new PeerId(3), 3, new ZabMessage.Vote(Role.FOLLOWING, 4, leader)));

@@ -359,7 +359,8 @@ class ZabRulesTest {
 
     @Test
     void rule1_leaderCountsItselfOnlyAfterItsOwnFsync() {
-        ZabScript leader = ZabScript.peer(3, 1, 1, HISTORY).electSelf(ONE, 1);
+        ZabScript leader =
+                ZabScript.peer(3, 1, 1, HISTORY).link(ONE).persistAll().voteForSelf(ONE, 1);
 
         // The leader's own promise is not durable yet.
         leader.receive(ONE, new ZabMessage.AckEpoch(bond(2), true, 1, Z12, CHAIN));

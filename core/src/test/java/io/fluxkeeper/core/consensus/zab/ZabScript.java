@@ -60,7 +60,7 @@ final class ZabScript {
     }
 
     ZabScript link(PeerId other) {
-        host.handle(new Input.LinkUp(other, other.value()));
+        host.linkWithScripted(other);
         return receive(other, new MembershipStatus(Membership.FOUNDED, ENSEMBLE));
     }
 
@@ -100,8 +100,13 @@ final class ZabScript {
 
     /** Elects this peer with the vote of {@code voter}, which then announces itself as a follower. */
     ZabScript electSelf(PeerId voter, long votersAcceptedEpoch) {
+        return link(voter).voteForSelf(voter, votersAcceptedEpoch);
+    }
+
+    /** Like {@link #electSelf}, for a voter that is already connected. */
+    ZabScript voteForSelf(PeerId voter, long votersAcceptedEpoch) {
         long epoch = host.disk().epochs().current();
-        link(voter).receive(voter, vote(epoch, host.broadcast().lastLogged(), host.id()));
+        receive(voter, vote(epoch, host.broadcast().lastLogged(), host.id()));
         return receive(voter, new ZabMessage.FollowerInfo(ENSEMBLE, 1, votersAcceptedEpoch, true));
     }
 

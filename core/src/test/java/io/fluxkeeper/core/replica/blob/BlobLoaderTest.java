@@ -2,7 +2,6 @@ package io.fluxkeeper.core.replica.blob;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -32,7 +31,7 @@ class BlobLoaderTest {
 
     @BeforeEach
     void start() throws IOException {
-        peer = new SinglePeerOnDisk(new FaultyFiles(), false, SemanticsVersion.known(), 5_000);
+        peer = new SinglePeerOnDisk(new FaultyFiles(), false, 5_000);
         peer.put("/large", FIRST);
         peer.put("/small", new byte[BlobRef.LENGTH_MIN - 1]);
         peer.told.clear();

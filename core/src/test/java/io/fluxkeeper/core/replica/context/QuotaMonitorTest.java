@@ -2,7 +2,6 @@ package io.fluxkeeper.core.replica.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.replica.ReplicaHarness;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect.QuotaReached;
@@ -13,8 +12,6 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaPaths;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** The leader logs a message when a quota is reached, but not for every write. */
@@ -25,8 +22,6 @@ class QuotaMonitorTest {
     private final ReplicaHarness peer = new ReplicaHarness();
 
     private void start(QuotaLimits limits) {
-        apply(new Transaction.ChangeSettings(
-                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.QUOTAS))));
         write(StateHarness.create("/app"));
         write(StateHarness.create(QuotaPaths.TOP + "/app"));
         write(new Operation.Create(QuotaPaths.limits("/app"), limits.toBytes(), CreateMode.PERSISTENT, null));

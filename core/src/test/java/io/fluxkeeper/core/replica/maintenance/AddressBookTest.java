@@ -30,11 +30,11 @@ class AddressBookTest {
 
     @Test
     void aListIsTrustedOnceItsAddressHasLedHere() {
-        book.called(OTHER, "192.0.2.9:81");
+        book.called("192.0.2.9:81");
         assertThat(book.dialAddress(ADDED, LIST, false)).isNull();
         assertThat(book.mismatchWarning(LIST)).contains("peer 2 runs at 10.0.0.2:1:2");
 
-        book.called(OTHER, "192.0.2.2:81");
+        book.called("192.0.2.2:81");
 
         assertThat(book.dialAddress(ADDED, LIST, false)).isEqualTo("c:1:2");
         assertThat(book.dialAddress(OTHER, LIST, false)).isEqualTo("inner:1:2");
@@ -46,7 +46,7 @@ class AddressBookTest {
     void aChangeMayListAnAddressThatHasLedHere() {
         assertThat(book.conflictWith(LIST, null)).contains("peer 2 is running at 10.0.0.2:1:2");
 
-        book.called(OTHER, "192.0.2.2:81");
+        book.called("192.0.2.2:81");
 
         assertThat(book.conflictWith(LIST, null)).isNull();
     }
@@ -56,21 +56,11 @@ class AddressBookTest {
     void onlyACallToTheListedAddressShowsThatThisPeerIsNotReplaced() {
         book.announced(OTHER, new AddressAnnouncement("a:1:2", STORED, LIST));
 
-        book.called(OTHER, "old-name:1");
-        book.called(OTHER, null);
+        book.called("old-name:1");
+
         assertThat(book.listingSelfElsewhere(null)).containsExactly(OTHER);
 
-        book.called(OTHER, "192.0.2.2:81");
-        assertThat(book.listingSelfElsewhere(null)).isEmpty();
-    }
-
-    @Test
-    void anOlderReleaseWithoutAMemberListHasCalledTheAddressInItsFlag() {
-        book.announced(OTHER, new AddressAnnouncement("a:1:2", Zxid.ZERO, LIST));
-        assertThat(book.listingSelfElsewhere(null)).containsExactly(OTHER);
-
-        book.called(OTHER, null);
-
+        book.called("192.0.2.2:81");
         assertThat(book.listingSelfElsewhere(null)).isEmpty();
     }
 
@@ -80,7 +70,7 @@ class AddressBookTest {
                 new MembershipReport(VoterSet.initial(LIST.voters()), new TreeMap<>(Map.of(SELF, OUTSIDE.hashCode())));
         book.announced(OTHER, new AddressAnnouncement("a:1:2", Zxid.ZERO, LIST));
 
-        book.called(OTHER, "192.0.2.2:81");
+        book.called("192.0.2.2:81");
 
         assertThat(report.membersInCommonWith(ensemble)).isEmpty();
     }

@@ -4,7 +4,6 @@ import static io.fluxkeeper.core.replica.ReplicaHarness.asks;
 import static io.fluxkeeper.core.replica.ReplicaHarness.create;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
@@ -33,12 +32,7 @@ class ContainerReaperTest {
         peer.leads();
         // The session must outlive all ticks of the test.
         peer.deliver(change("sessionTimeoutMillisMin", LONG_MILLIS, "sessionTimeoutMillisMax", LONG_MILLIS));
-        raise();
         session = peer.session(1);
-    }
-
-    private void raise() {
-        peer.deliver(change(SemanticsVersion.SETTING, SemanticsVersion.known()));
     }
 
     private static Transaction change(Object... namesAndValues) {
@@ -153,22 +147,6 @@ class ContainerReaperTest {
 
         peer.deliverAll().ticks(1);
         assertThat(deletions()).containsExactly("/b");
-    }
-
-    /** An older release could not read the create mode. */
-    @Test
-    void containerIsLoggedAsPersistentBeforeTheContainerVersion() {
-        peer.leads();
-        session = peer.session(1);
-
-        peer.drain(asks(1, "write", new ClientRequest.Create("/c", null, CreateMode.CONTAINER, null, stamp())));
-
-        assertThat(peer.proposals())
-                .singleElement()
-                .satisfies(transaction -> assertThat(((Transaction.Write) transaction.body()).operations())
-                        .singleElement()
-                        .satisfies(operation -> assertThat(((Operation.Create) operation).mode())
-                                .isEqualTo(CreateMode.PERSISTENT)));
     }
 
     @Test

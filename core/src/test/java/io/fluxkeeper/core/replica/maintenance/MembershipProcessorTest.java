@@ -3,7 +3,6 @@ package io.fluxkeeper.core.replica.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
@@ -23,8 +22,6 @@ import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect.PeersWanted;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.state.StateHarness;
-import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.MemberList;
@@ -50,12 +47,6 @@ class MembershipProcessorTest {
     private final ReplicaHarness peer = new ReplicaHarness();
     private int asked;
 
-    private void raise() {
-        peer.deliver(StateHarness.transaction(
-                0, new Transaction.ChangeSettings(new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long)
-                        SemanticsVersion.MEMBERS)))));
-    }
-
     private ServerReply ask(List<Identity> who, ClientRequest request) {
         String name = "ask " + ++asked;
         peer.drain(new ReplicaInput.Requested(1, new ReplicaHarness.Call(name), request, new byte[16], who));
@@ -76,7 +67,6 @@ class MembershipProcessorTest {
     @Test
     void peerConnectionsFollowTheMemberList() {
         peer.leads();
-        raise();
         assertThat(peer.asked(PeersWanted.class)).isEmpty();
         assertThat(ask(ANYBODY, write(LIST))).isInstanceOf(ServerReply.Created.class);
         assertThat(peer.asked(PeersWanted.class))
@@ -91,7 +81,6 @@ class MembershipProcessorTest {
     @Test
     void nonServingPeerAlsoConnectsToItsConfiguredPeers() {
         peer.leads();
-        raise();
         ask(ANYBODY, write(LIST));
         peer.forgetEffects();
         peer.looks();
@@ -103,7 +92,6 @@ class MembershipProcessorTest {
     @Test
     void removedLeaderStaysConnectedUntilLeadershipIsTransferred() {
         peer.leads();
-        raise();
         ask(ANYBODY, write("1=a:1:2\n3=c:1:2\n"));
         Map<PeerId, String> listed = Map.of(new PeerId(1), "a:1", new PeerId(3), "c:1");
 
@@ -120,7 +108,6 @@ class MembershipProcessorTest {
     @Test
     void memberListInALoadedStateTakesEffect() {
         peer.leads();
-        raise();
         ask(ANYBODY, write(LIST));
         ReplicaConfig config = new ReplicaConfig(
                 new Ensemble(ReplicaHarness.SELF, List.of(ReplicaHarness.SELF, ReplicaHarness.OTHER)),
@@ -138,7 +125,6 @@ class MembershipProcessorTest {
     @Test
     void invalidMemberListWriteIsRejected() {
         peer.leads();
-        raise();
         assertThat(ask(ANYBODY, write("1=a:1")))
                 .isInstanceOfSatisfying(
                         Refused.class, refused -> assertThat(refused.code()).isEqualTo(ErrorCode.BAD_ARGUMENTS));
@@ -157,17 +143,8 @@ class MembershipProcessorTest {
     }
 
     @Test
-    void memberListRequiresItsSemanticsVersion() {
-        peer.leads();
-        assertThat(ask(ANYBODY, write(LIST)))
-                .isInstanceOfSatisfying(
-                        Refused.class, refused -> assertThat(refused.code()).isEqualTo(ErrorCode.UNIMPLEMENTED));
-    }
-
-    @Test
     void onlyOperatorsChangeTheMemberListOnceUsersExist() {
         peer.leads();
-        raise();
         List<Identity> operator = List.of(Identity.SUPER);
         ask(operator, new ClientRequest.Create(Users.PATH, null, CreateMode.PERSISTENT, null, null));
         ask(operator, new ClientRequest.Create(Users.pathOf("ada"), null, CreateMode.PERSISTENT, null, null));
@@ -180,7 +157,6 @@ class MembershipProcessorTest {
     @Test
     void anyClientCanListMembers() {
         peer.leads();
-        raise();
         ask(ANYBODY, write(LIST));
         assertThat(ask(ANYBODY, new ClientRequest.ListMembers()))
                 .isInstanceOfSatisfying(ServerReply.Members.class, members -> {
@@ -246,7 +222,6 @@ class MembershipProcessorTest {
     @Test
     void aRemovedPeerNamesTheMembersWhenItRejectsALoginAndWhenItStops() {
         peer.leads();
-        raise();
         ask(ANYBODY, write("4=d:1:2\n5=[::1]:3:4\n"));
         peer.ticks(1);
         assertThat(peer.asked(ReplicaEffect.CloseAllConnections.class)).isEmpty();
@@ -268,7 +243,6 @@ class MembershipProcessorTest {
     @Test
     void aCopiedDirectoryDoesNotSendClientsToTheOriginalEnsemble() {
         peer.leads();
-        raise();
         ask(ANYBODY, write("4=d:1:2\n"));
         Ensemble elsewhere = new Ensemble(
                 ReplicaHarness.SELF,

@@ -18,7 +18,6 @@ import io.fluxkeeper.core.replica.ReplicaHarness;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
-import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A peer with the default minimum of free space, and about 600 MiB of promised restore points. */
 class UndoDiskBudgetTest {
@@ -41,9 +38,8 @@ class UndoDiskBudgetTest {
     private final List<PointInTime> points = new ArrayList<>();
     private ReplicaHarness peer = new ReplicaHarness();
 
-    private void start(int version, int rewrites) {
-        peer = new ReplicaHarness(EnsembleSettings.DEFAULT.with(
-                        new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) version, "undoBytesMax", 2_048 * MIB))))
+    private void start(int rewrites) {
+        peer = new ReplicaHarness(ReplicaHarness.SERVED.with(new TreeMap<>(Map.of("undoBytesMax", 2_048 * MIB))))
                 .leads();
         peer.consensus(new Input.LinkUp(ReplicaHarness.OTHER, ReplicaHarness.LINK, SemanticsVersion.known()));
         byte[] value = new byte[1_000_000];
@@ -86,10 +82,9 @@ class UndoDiskBudgetTest {
         return peer.replica.undoBytes() / MIB;
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {SemanticsVersion.UNDO, SemanticsVersion.RESTORE_POINTS, SemanticsVersion.FAIR_BUSY_VALUES})
-    void theOldestPastGoesFirstAndOnlyAsMuchAsTheDiskLacks(int version) {
-        start(version, POINTS);
+    @Test
+    void theOldestPastGoesFirstAndOnlyAsMuchAsTheDiskLacks() {
+        start(POINTS);
         long before = logMib();
         measure(576);
         assertThat(logMib()).isEqualTo(before);
@@ -106,7 +101,7 @@ class UndoDiskBudgetTest {
 
     @Test
     void theAlertEndsAnHourAfterTheLastDropOfAPastThatWasNotPromised() {
-        start(SemanticsVersion.known(), POINTS);
+        start(POINTS);
         peer.nowMillis += 48 * 3_600_000;
         measure(576);
         assertThat(peer.replica.undoReach().shortened()).isFalse();
@@ -121,7 +116,7 @@ class UndoDiskBudgetTest {
 
     @Test
     void moreGoesIfTheSpaceDoesNotComeBack() {
-        start(SemanticsVersion.known(), POINTS);
+        start(POINTS);
         measure(476);
         long afterFirst = logMib();
 
@@ -135,7 +130,7 @@ class UndoDiskBudgetTest {
 
     @Test
     void aSmallLogStaysOnATightDiskAndALargerDeleteIsWarnedOf() {
-        start(SemanticsVersion.known(), 2);
+        start(2);
         long before = logMib();
 
         measure(420);
@@ -148,7 +143,7 @@ class UndoDiskBudgetTest {
 
     @Test
     void aDeleteOnAFullDiskDoesNotCutTheLog() {
-        start(SemanticsVersion.known(), POINTS);
+        start(POINTS);
         peer.drain(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
         measure(250);
         long before = logMib();
@@ -161,7 +156,7 @@ class UndoDiskBudgetTest {
 
     @Test
     void aPeerBelowHalfTheMinimumStillLogsDropsUntilAlmostNothingIsFree() {
-        start(SemanticsVersion.known(), POINTS);
+        start(POINTS);
         long before = logMib();
         peer.drain(new ReplicaInput.FreeSpace(31 * MIB, 256 * MIB), new ReplicaInput.DiskSpace(DiskSpaceLevel.NONE));
         settle();
@@ -174,7 +169,7 @@ class UndoDiskBudgetTest {
 
     @Test
     void onlyAVotersRequestCounts() {
-        start(SemanticsVersion.known(), 2);
+        start(2);
         long before = logMib();
         ReplicaInput request = peer.from(new ReplicaMessage.UndoBudget(ReplicaHarness.EPOCH, 50 * MIB, 500 * MIB));
 
@@ -196,7 +191,7 @@ class UndoDiskBudgetTest {
     }
 
     private void startWithThreeVoters() {
-        start(SemanticsVersion.known(), 2);
+        start(2);
         hasVoters(Set.of(ReplicaHarness.SELF, ReplicaHarness.OTHER, THIRD));
         peer.consensus(new Input.LinkUp(THIRD, THIRD_LINK, SemanticsVersion.known()));
     }
@@ -270,7 +265,7 @@ class UndoDiskBudgetTest {
     /** Without a request, the leader would count on this follower for its quorum. */
     @Test
     void aFollowerWithAlmostNothingFreeStillReportsItsShortage() {
-        start(SemanticsVersion.known(), 2);
+        start(2);
         long weight = peer.replica.undoBytes();
         peer.looks().follows();
 
@@ -278,30 +273,5 @@ class UndoDiskBudgetTest {
 
         assertThat(peer.told(ReplicaMessage.UndoBudget.class))
                 .contains(new ReplicaMessage.UndoBudget(ReplicaHarness.EPOCH, 0, weight + 64 * MIB));
-    }
-
-    @Test
-    void anOlderLeaderGetsNoRequestThatItCannotRead() {
-        start(SemanticsVersion.RESTORE_POINTS, 2);
-        peer.looks().follows();
-        measure(330);
-        assertThat(peer.told(ReplicaMessage.UndoBudget.class)).isNotEmpty();
-
-        peer.consensus(new Input.LinkUp(ReplicaHarness.OTHER, ReplicaHarness.LINK, SemanticsVersion.RESTORE_POINTS));
-        peer.forgetEffects();
-        measure(330);
-
-        assertThat(peer.told(ReplicaMessage.UndoBudget.class)).isEmpty();
-    }
-
-    @Test
-    void besideAnOlderFollowerRejectedWritesCostTheLogAQuarterAtATime() {
-        start(SemanticsVersion.RESTORE_POINTS, 2);
-        peer.consensus(new Input.LinkUp(ReplicaHarness.OTHER, ReplicaHarness.LINK, SemanticsVersion.RESTORE_POINTS));
-
-        peer.drain(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
-        settle();
-
-        assertThat(logMib()).isBetween(65L, 72L);
     }
 }

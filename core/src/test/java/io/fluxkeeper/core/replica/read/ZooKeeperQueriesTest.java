@@ -3,7 +3,6 @@ package io.fluxkeeper.core.replica.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SessionId;
-import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
@@ -45,25 +44,6 @@ class ZooKeeperQueriesTest {
                                                 .sum())
                                 .isEqualTo(ZooKeeperQueries.COUNTED_MAX + 1));
         assertThat(count("/")).isInstanceOf(ServerReply.Counted.class);
-    }
-
-    @Test
-    void keepAclSucceedsOnlyIfTheAclIsUnchanged() {
-        create("/open", null);
-        create("/readable", READABLE);
-
-        assertThat(keep("/open", List.of(Acl.OPEN))).isInstanceOf(ServerReply.Existence.class);
-        assertThat(keep("/readable", READABLE)).isInstanceOf(ServerReply.Existence.class);
-        for (ServerReply reply : List.of(keep("/open", READABLE), keep("/readable", null))) {
-            assertThat(reply)
-                    .isInstanceOfSatisfying(
-                            ServerReply.Refused.class,
-                            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.UNIMPLEMENTED));
-        }
-    }
-
-    private ServerReply keep(String path, @Nullable List<Acl> acl) {
-        return ZooKeeperQueries.answer(harness.state, new FifoRequest.KeepAcl(path, acl, 0));
     }
 
     private ServerReply count(String path) {

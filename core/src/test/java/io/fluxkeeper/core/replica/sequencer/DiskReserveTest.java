@@ -3,7 +3,6 @@ package io.fluxkeeper.core.replica.sequencer;
 import static io.fluxkeeper.core.replica.ReplicaHarness.asks;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -13,13 +12,10 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.ReplicaHarness;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** What a leader still proposes when the disks are below {@code journal.freeBytesMin}. */
@@ -27,13 +23,7 @@ class DiskReserveTest {
 
     private static final ZnodePath A = ZnodePath.of("/a");
 
-    private ReplicaHarness peer = leaderOf(SemanticsVersion.known());
-
-    private static ReplicaHarness leaderOf(long version) {
-        return new ReplicaHarness(
-                        EnsembleSettings.DEFAULT.with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, version))))
-                .leads();
-    }
+    private ReplicaHarness peer = new ReplicaHarness().leads();
 
     private ServerReply call(ClientRequest request) {
         return peer.drain(asks(5, "call", request)).deliverAll().takeReply("call");
@@ -111,7 +101,7 @@ class DiskReserveTest {
     }
 
     @Test
-    void changeLogIsTruncatedOnlyAfterADeleteAndIfAllPeersSupportIt() {
+    void changeLogIsTruncatedOnlyAfterADelete() {
         createAndFill(CreateMode.PERSISTENT, null);
         assertThat(peer.ticks(10).proposals()).isEmpty();
         call(new ClientRequest.Delete(A, -1, null));
@@ -119,10 +109,5 @@ class DiskReserveTest {
                 .extracting(Transaction::body)
                 .hasSize(3)
                 .containsOnly(new Transaction.TruncateChangeLog());
-
-        peer = leaderOf(SemanticsVersion.CHANGE_LOG_TRUNCATION - 1);
-        createAndFill(CreateMode.PERSISTENT, null);
-        assertThat(call(new ClientRequest.Delete(A, -1, null))).isInstanceOf(ServerReply.Deleted.class);
-        assertThat(peer.ticks(10).proposals()).isEmpty();
     }
 }

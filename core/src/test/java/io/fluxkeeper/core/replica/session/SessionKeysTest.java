@@ -2,7 +2,6 @@ package io.fluxkeeper.core.replica.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.znode.Identity;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -43,17 +42,6 @@ class SessionKeysTest {
     }
 
     @Test
-    void earlierVersionsUseThePasswordOnlyKey() {
-        int earlier = SemanticsVersion.USERS - 1;
-        byte[] plain = SessionKeys.keyForOpen(PASSWORD, List.of(), earlier);
-
-        assertThat(SessionKeys.keyForOpen(PASSWORD, List.of(CERTIFIED), earlier))
-                .isEqualTo(plain);
-        assertThat(SessionKeys.keysForAttach(PASSWORD, List.of(CERTIFIED), earlier))
-                .isEqualTo(plain);
-    }
-
-    @Test
     void passwordAloneAttachesASessionWithoutUserOrCertificate() {
         assertThat(takesOver(List.of(ADDRESS), List.of(ADDRESS), PASSWORD)).isTrue();
         assertThat(takesOver(List.of(ADDRESS), List.of(ADDRESS, ANNA), PASSWORD))
@@ -73,8 +61,8 @@ class SessionKeysTest {
     }
 
     private static boolean takesOver(List<Identity> opener, List<Identity> other, byte[] password) {
-        byte[] key = SessionKeys.keyForOpen(PASSWORD, opener, SemanticsVersion.USERS);
-        byte[] keys = SessionKeys.keysForAttach(password, other, SemanticsVersion.USERS);
+        byte[] key = SessionKeys.keyForOpen(PASSWORD, opener);
+        byte[] keys = SessionKeys.keysForAttach(password, other);
         for (int from = 0; from < keys.length; from += key.length) {
             if (Arrays.equals(key, Arrays.copyOfRange(keys, from, from + key.length))) {
                 return true;

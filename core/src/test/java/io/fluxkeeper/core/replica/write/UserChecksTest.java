@@ -2,7 +2,6 @@ package io.fluxkeeper.core.replica.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.replica.context.OperatorPolicy;
@@ -27,9 +26,9 @@ class UserChecksTest {
         return new Operation.Create(path, null, mode, null);
     }
 
-    private static @Nullable ErrorCode code(Operation operation, int semanticsVersion, boolean operator) {
+    private static @Nullable ErrorCode code(Operation operation, boolean operator) {
         StateHarness harness = new StateHarness();
-        WriteChecksTest.raise(harness, semanticsVersion);
+        WriteChecksTest.raise(harness);
         OperatorPolicy policy = new OperatorPolicy(PeerAccess.DEFAULT, () -> harness.state, () -> true);
         WriteChecks.WriteRejection why = new WriteChecks(
                         harness.state, policy, list -> null, operator ? List.of(Identity.SUPER) : List.of())
@@ -38,20 +37,12 @@ class UserChecksTest {
     }
 
     @Test
-    void beforeTheUsersVersionAccountsCanBeDeletedButNotAdded() {
-        int before = SemanticsVersion.USERS - 1;
-        assertThat(code(ADD, before, true)).isEqualTo(ErrorCode.UNIMPLEMENTED);
-        assertThat(code(ADD, before, false)).isEqualTo(ErrorCode.UNIMPLEMENTED);
-        assertThat(code(new Operation.Delete(ANNA, null), before, false)).isNull();
-    }
-
-    @Test
     void onlyOperatorsWriteAccounts() {
         for (Operation operation : new Operation[] {
             ADD, new Operation.SetData(ANNA, null, null), new Operation.Delete(ANNA, null), new Operation.Check(ANNA, 0)
         }) {
-            assertThat(code(operation, SemanticsVersion.USERS, false)).isEqualTo(ErrorCode.NO_AUTH);
-            assertThat(code(operation, SemanticsVersion.USERS, true)).isNull();
+            assertThat(code(operation, false)).isEqualTo(ErrorCode.NO_AUTH);
+            assertThat(code(operation, true)).isNull();
         }
         for (Operation wrong : new Operation[] {
             create(ANNA.value(), CreateMode.EPHEMERAL),
@@ -60,10 +51,9 @@ class UserChecksTest {
             new Operation.SetData(ANNA, "password secret".getBytes(StandardCharsets.UTF_8), null),
             new Operation.SetAcl(ANNA, null, null)
         }) {
-            assertThat(code(wrong, SemanticsVersion.USERS, true)).isEqualTo(ErrorCode.BAD_ARGUMENTS);
+            assertThat(code(wrong, true)).isEqualTo(ErrorCode.BAD_ARGUMENTS);
         }
-        assertThat(Objects.requireNonNull(UserChecks.check(
-                                create(Users.pathOf("a b"), CreateMode.PERSISTENT), SemanticsVersion.USERS))
+        assertThat(Objects.requireNonNull(UserChecks.check(create(Users.pathOf("a b"), CreateMode.PERSISTENT)))
                         .message())
                 .contains("64 characters");
     }

@@ -377,7 +377,7 @@ class WriteProcessorTest {
     }
 
     private static EnsembleSettings settings(int windowWritesMax, int endedSessionsMax) {
-        EnsembleSettings d = EnsembleSettings.DEFAULT;
+        EnsembleSettings d = ReplicaHarness.SERVED;
         return new EnsembleSettings(
                 d.semanticsVersion(),
                 d.sessionTimeoutMillisMin(),

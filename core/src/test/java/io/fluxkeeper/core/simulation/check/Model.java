@@ -109,6 +109,8 @@ public final class Model {
 
     private record WriteStampKey(SessionId session, long cxid) {}
 
+    private @Nullable Zxid lastUnservable;
+
     public Model() {
         this(1);
     }
@@ -150,6 +152,16 @@ public final class Model {
     /** The number of TTL znodes that have expired. */
     public int expired() {
         return expired;
+    }
+
+    /** Whether the log has reached a semantics version at which clients are served. */
+    public boolean isServable() {
+        return version >= 9;
+    }
+
+    /** The last transaction that was executed at a version at which no client is served; null if there is none. */
+    public @Nullable Zxid lastUnservable() {
+        return lastUnservable;
     }
 
     /** The current permissions of a client with these identities. */
@@ -220,6 +232,7 @@ public final class Model {
     public Executed execute(ReplicatedEntry entry) {
         Zxid zxid = entry.zxid();
         last = zxid;
+        lastUnservable = isServable() ? lastUnservable : zxid;
         Transaction transaction = TransactionCodec.decode(entry.payload());
         boolean clockWasAhead = version >= 4 && timeMillis - transaction.timeMillis() > 60_000;
         timeMillis = clockWasAhead ? transaction.timeMillis() : Math.max(timeMillis, transaction.timeMillis());

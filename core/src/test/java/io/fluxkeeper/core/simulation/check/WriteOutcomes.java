@@ -35,6 +35,7 @@ public final class WriteOutcomes implements Checker {
         Transaction transaction = executed.transaction();
         if (!transaction.body().operations().isEmpty()
                 && transaction.body().stamp() == null
+                && transaction.origin().number() != 0 // not a leader's own write
                 && !unnumbered.add(transaction.origin())) {
             throw new Violation("at most once", "without a number, and executed before: %s", executed);
         }

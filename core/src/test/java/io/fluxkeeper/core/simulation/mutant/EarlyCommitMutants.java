@@ -50,13 +50,6 @@ final class EarlyCommitMutants {
                     "&& isServedVoter(id)",
                     "&& followers.containsKey(id) && followers.get(id).isServing()"),
             Mutant.of(
-                            "early commit: an older release gets the report",
-                            "no unknown messages",
-                            EARLY,
-                            "!peer.supports(follower.id(), SemanticsVersion.EARLY_COMMIT)",
-                            "false")
-                    .overAnUpgrade(),
-            Mutant.of(
                     "early commit: a leader confirms its own read with a follower that may have left",
                     STALE,
                     LEADER,

@@ -449,7 +449,7 @@ public final class Mutants {
                             "            if (false) {")
                     .and(
                             "replica/sequencer/FeatureVersionGate",
-                            "        if (supportedVersion < needed) {",
+                            "        if (supportedVersion < requiredOfPeers()) {",
                             "        if (false) {")
                     .and(
                             "replica/sequencer/FeatureVersionGate",
@@ -460,15 +460,15 @@ public final class Mutants {
                             "who has the new version in its log is linked with a peer that does not know it",
                             UNKNOWN,
                             "replica/sequencer/FeatureVersionGate",
-                            "        if (supportedVersion < needed) {",
+                            "        if (supportedVersion < requiredOfPeers()) {",
                             "        if (false) {")
                     .overAnUpgrade(),
             Mutant.of(
-                            "an older leader is given what it cannot read",
-                            UNKNOWN,
-                            "replica/sequencer/FeatureVersionGate",
-                            "return !encoded.isNew() || ",
-                            "return true || ")
+                            "a peer serves before an old log is raised",
+                            "raised before serving",
+                            "replica/context/ReplicaContext",
+                            "status = !reported.serving() || state.isServable()",
+                            "status = true")
                     .overAnUpgrade(),
             Mutant.of(
                             "a changed setting is forgotten at a restart",

@@ -83,8 +83,7 @@ class LargeValuesIT {
                 .connect()
                 .block(SOON);
         await().until(() -> client.admin().settings().block(SOON).settings().stream()
-                .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
-                        && setting.value() >= SemanticsVersion.VALUES_IN_JOURNAL));
+                .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING) && setting.value() == SemanticsVersion.known()));
         return client;
     }
 

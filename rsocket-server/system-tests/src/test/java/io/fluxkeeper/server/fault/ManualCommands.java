@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.fault;
 
 /**
- * The commands of {@code docs/members.md}, {@code docs/older-versions.md} and {@code docs/backup.md} for each way of
+ * The commands of {@code docs/members.md}and {@code docs/backup.md} for each way of
  * changing a running service. {@link OperatorWays} runs them verbatim, each on its peer's machine, replacing the process
  * that runs there.
  */

@@ -12,7 +12,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that the manual shows exactly the commands that {@link OperatorWays} runs. */
 class ManualCommandsTest {
     private static final Path MEMBERS = Path.of("docs/members.md");
-    private static final Path OLDER_VERSIONS = Path.of("docs/older-versions.md");
     private static final Path BACKUP = Path.of("docs/backup.md");
 
     @ParameterizedTest
@@ -28,7 +27,7 @@ class ManualCommandsTest {
                 ManualCommands.RESTORE
             })
     void manualContainsTheTestedCommandsVerbatim(String commands) throws IOException {
-        assertThat(Files.readString(MEMBERS) + Files.readString(OLDER_VERSIONS) + Files.readString(BACKUP))
+        assertThat(Files.readString(MEMBERS) + Files.readString(BACKUP))
                 .contains("```\n" + commands.strip() + "\n```\n");
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import io.fluxkeeper.core.SemanticsVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +18,8 @@ final class NextVersion {
     /** Compiles the patched classes into the directory. */
     NextVersion(Path directory, int semanticsVersion) throws IOException {
         program = new PatchedServer(directory);
-        program.edit("SemanticsVersion", "return UNDO_AUTHORS;", "return " + semanticsVersion + ";");
+        program.edit(
+                "SemanticsVersion", "return " + SemanticsVersion.known() + ";", "return " + semanticsVersion + ";");
         program.edit(
                 "session/SettingDefinition",
                 "fixed(\"endedSessionsMax\", FIRST, 64),",

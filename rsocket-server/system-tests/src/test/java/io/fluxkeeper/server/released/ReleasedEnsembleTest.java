@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.released.ReleasedData;
 import io.fluxkeeper.core.released.StateText;
@@ -32,22 +30,25 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Starts three peers on a released version's data. A client must see the same state, continue as it would have on that
+ * Starts two peers on a released version's data, and later all three. A client must see the same state, continue as it would have on that
  * version, and see everything again after a crash. Other clients must be able to complete the {@link Unfinished} work.
  */
 @Tag("slow")
 class ReleasedEnsembleTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String UNFINISHED = "unfinished ";
+    private static final String SETTINGS = UNFINISHED + "settings ";
 
     /** A znode that is read-only for everyone. The first release's data has none. */
     private static final String GUARDED = "/config/acl";
@@ -66,7 +67,7 @@ class ReleasedEnsembleTest {
         released.unpack(directory);
         ports = TestPorts.take(2 * ReleasedData.PEERS);
         try {
-            start(released, directory);
+            start(released, directory, 2);
             FluxkeeperClient client = connect();
             List<String> found = tree(client);
             List<String> next = created(client, released);
@@ -85,10 +86,14 @@ class ReleasedEnsembleTest {
             client.close().block(SOON);
             Flux.fromIterable(peers).flatMap(FluxkeeperServer::kill).blockLast(SOON);
 
-            start(released, directory);
+            start(released, directory, ReleasedData.PEERS);
             FluxkeeperClient again = connect();
             assertThat(tree(again)).isEqualTo(written);
             assertThat(finished(released)).isEqualTo(said(released, true));
+            assertThat(settings(again))
+                    .containsAllEntriesOf(recordedSettings(released))
+                    .containsEntry(SemanticsVersion.SETTING, "9")
+                    .containsEntry("enforceAcls", "1");
             if (released.hasAccessControl()) {
                 keepsItsUsersAclsAndQuotas(again);
             } else {
@@ -101,51 +106,8 @@ class ReleasedEnsembleTest {
         }
     }
 
-    /** The other test reverts the recorded accident at the release's own semantics version. */
-    @ParameterizedTest
-    @ValueSource(strings = {"eeaf1c72", "7aff75e6"})
-    void theStoredPastOutlastsTheRaiseToTheNewestVersion(String commit, @TempDir Path directory) throws Exception {
-        ReleasedData released = new ReleasedData(commit, Algorithm.ZAB, "");
-        released.unpack(directory);
-        ports = TestPorts.take(2 * ReleasedData.PEERS);
-        try {
-            start(released, directory);
-            FluxkeeperClient client = connect();
-            Zxid beforeRaise = client.raw()
-                    .set("/config/null", "old".getBytes(UTF_8))
-                    .block(SOON)
-                    .zxid();
-            raiseToTheNewestVersion(client);
-            client.raw().set("/config/null", "new".getBytes(UTF_8)).block(SOON);
-            client.close().block(SOON);
-            Flux.fromIterable(peers).flatMap(FluxkeeperServer::stop).blockLast(SOON);
-
-            start(released, directory);
-            FluxkeeperClient again = addressed().connect().block(SOON);
-
-            assertThat(again.asOf(beforeRaise).get("/config/null").block(SOON).text())
-                    .isEqualTo("old");
-            assertThat(again.timeline("/unfinished/past/deleted").block(SOON))
-                    .anyMatch(event -> event.deletion() && event.count() == 201);
-            assertThat(UNFINISHED + Unfinished.goOn("past", again))
-                    .contains("200 restored")
-                    .isIn(said(released, true));
-            again.close().block(SOON);
-        } finally {
-            Flux.fromIterable(peers).flatMap(FluxkeeperServer::kill).blockLast(SOON);
-            TestPorts.giveBack(ports);
-        }
-    }
-
-    private static void raiseToTheNewestVersion(FluxkeeperClient operator) {
-        Map<String, Long> newest = Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known());
-        await().atMost(SOON) // until the leader is connected to all peers
-                .ignoreExceptionsInstanceOf(BadRequestException.class)
-                .until(() -> operator.admin().changeSettings(newest).block(SOON) != null);
-    }
-
     /**
-     * Saves a znode as the console does. Before semantics version 4, the czxid check cannot use a condition.
+     * Saves a znode as the console does.
      *
      * @return the HTTP status
      */
@@ -164,12 +126,6 @@ class ReleasedEnsembleTest {
 
     /** An unauthenticated client can read and write as before, except where a stored ACL forbids it. */
     private void goesOnWithAclsEnforced(FluxkeeperClient operator, ReleasedData released) throws IOException {
-        assertThat(refusedToStranger()).as("on trial").isEmpty();
-
-        raiseToTheNewestVersion(operator);
-        assertThat(refusedToStranger()).as("in the newest version").isEmpty();
-
-        operator.admin().changeSettings(Map.of("enforceAcls", 1L)).block(SOON);
         boolean guarded = released.ensemble().stream().anyMatch(line -> line.startsWith("znode " + GUARDED + " "));
         assertThat(refusedToStranger()).isEqualTo(guarded ? List.of(GUARDED) : List.of());
         FluxkeeperClient stranger = asStranger().withoutSession().connect().block(SOON);
@@ -211,15 +167,15 @@ class ReleasedEnsembleTest {
         return refused;
     }
 
-    /** Starts all peers and waits until they serve. */
-    private void start(ReleasedData released, Path directory) {
+    /** Starts the first peers and waits until they serve. */
+    private void start(ReleasedData released, Path directory, int count) {
         StringBuilder ensemble = new StringBuilder();
         for (int id = 1; id <= ReleasedData.PEERS; id++) {
             ensemble.append(id == 1 ? "" : ",")
                     .append(id + "=127.0.0.1:" + ports.get(2 * id - 2) + ":" + ports.get(2 * id - 1));
         }
         peers = new ArrayList<>();
-        for (int id = 1; id <= ReleasedData.PEERS; id++) {
+        for (int id = 1; id <= count; id++) {
             peers.add(FluxkeeperServer.builder()
                     .set(ConfigKey.ID, Integer.toString(id))
                     .set(ConfigKey.ENSEMBLE, ensemble.toString())
@@ -275,8 +231,25 @@ class ReleasedEnsembleTest {
     /** Returns the released version's recorded lines: either those about unfinished work, or all the others. */
     private static List<String> said(ReleasedData released, boolean unfinished) throws IOException {
         return released.ensemble().stream()
-                .filter(line -> line.startsWith(UNFINISHED) == unfinished)
+                .filter(line -> line.startsWith(UNFINISHED) == unfinished && !line.startsWith(SETTINGS))
                 .toList();
+    }
+
+    /** The settings that the release showed, without those that the raise changes. */
+    private static Map<String, String> recordedSettings(ReleasedData released) throws IOException {
+        Map<String, String> settings = new TreeMap<>();
+        released.ensemble().stream()
+                .filter(line -> line.startsWith(SETTINGS))
+                .flatMap(line -> Pattern.compile("(\\w+)=(\\d+)").matcher(line).results())
+                .forEach(setting -> settings.put(setting.group(1), setting.group(2)));
+        settings.remove(SemanticsVersion.SETTING);
+        settings.replace("undoBytesMax", Integer.toString(128 << 20), "0");
+        return settings;
+    }
+
+    private static Map<String, String> settings(FluxkeeperClient client) {
+        return client.admin().settings().block(SOON).settings().stream()
+                .collect(Collectors.toMap(setting -> setting.name(), setting -> Long.toString(setting.value())));
     }
 
     /** Completes the unfinished work, and reports the results in the released version's format. */
