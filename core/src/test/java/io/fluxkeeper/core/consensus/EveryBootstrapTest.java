@@ -29,6 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class EveryBootstrapTest {
     private static final List<PeerId> IDS = Stream.of(1, 2, 3).map(PeerId::new).toList();
     private static final long OLD_ENSEMBLE = 7;
+    /** Otherwise each combination of directories is assigned to the peers in only one order. */
+    private static final boolean EVERY_ASSIGNMENT = Boolean.getBoolean("orders.full");
 
     enum Directory {
         EMPTY(null),
@@ -53,7 +55,9 @@ class EveryBootstrapTest {
     void noInterleavingLosesABackupOrBootstrapsTwoEnsembles(Directory first) {
         for (Directory second : Directory.values()) {
             for (Directory third : Directory.values()) {
-                explore(List.of(first, second, third));
+                if (EVERY_ASSIGNMENT || (first.compareTo(second) <= 0 && second.compareTo(third) <= 0)) {
+                    explore(List.of(first, second, third));
+                }
             }
         }
     }

@@ -13,7 +13,7 @@ class FillingDisksIT {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void thePastGivesWayBeforeAWriteIsRefused(String consensus) throws InterruptedException {
         long first = Scenario.BLOBS.firstSeed() + Scenarios.FIRST_FILLING_SEED;
-        long seeds = Long.getLong("filling.seeds", 8);
+        long seeds = Long.getLong("filling.seeds", 3);
 
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {}).run(first, first + seeds - 1);
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
 
 /** Tests packaged servers whose disks fill up. Each gets its own small file system, if the machine allows it. */
@@ -113,7 +113,7 @@ class FullDiskIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
+    @MethodSource(Algorithms.MULTI_PAXOS_OR_BOTH)
     void deletesWorkOnFullDisksAndFreeSpace(String consensus) throws Exception {
         Path file = Files.writeString(directory.resolve("fluxkeeper.yaml"), """
                 journal: {freeBytesMin: 32MiB}
@@ -169,6 +169,7 @@ class FullDiskIT {
 
     /** Less than half of the minimum is left on every peer, which would otherwise stop even deletes. */
     @Test
+    @Tag("long")
     void theOldestPastGivesItsSpaceBackWhenAnotherProgramFillsTheDisks() throws IOException {
         try (ProcessEnsemble ensemble = ensembleWithFloor(FLOOR, 1, 2, 3)) {
             ensemble.awaitServing();

@@ -73,6 +73,7 @@ class HeapExhaustedIT {
 
     /** Each write has several copies on the heap, in flight and retained. All of them must be bounded. */
     @Test
+    @Tag("long")
     void repeatedLargeWritesToAFullTreeDoNotExhaustTheHeap() throws Exception {
         outlives(LARGE_HEAP_MIB, client -> {
             fillUp(client);

@@ -47,7 +47,7 @@ import reactor.core.publisher.Mono;
  * <p>By default, this version with its limits removed and a larger heap stands in for the release. With
  * {@code -Dupgrade.released=JAR}, the release itself is filled until it stops responding.
  */
-@Tag("slow")
+@Tag("long")
 class OverfilledDirectoryIT {
     private static final String RELEASED = System.getProperty("upgrade.released");
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
@@ -45,7 +46,7 @@ class RepairIT {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
+    @MethodSource(Algorithms.ZAB_OR_BOTH)
     void stoppedPeersThatAreAllDamagedKeepEverything(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = filled(consensus)) {
             ensemble.peers.forEach(ServerProcess::terminate);
@@ -64,7 +65,7 @@ class RepairIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
+    @MethodSource(Algorithms.MULTI_PAXOS_OR_BOTH)
     void leaderWithADamagedValueStillSyncsAnEmptyFollower(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = filled(consensus, "scrub.interval: 0s")) {
             ServerProcess leader = ensemble.awaitLeader();
@@ -85,7 +86,7 @@ class RepairIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
+    @MethodSource(Algorithms.ZAB_OR_BOTH)
     void scrubberRepairsUnreadDataAndRecoversALostValueFromItsLastCopy(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = filled(consensus, "scrub.interval: 200ms", "scrub.bytesPerSecond: 1GiB")) {
             ServerProcess first = ensemble.peer(1);
@@ -123,7 +124,7 @@ class RepairIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
+    @MethodSource(Algorithms.MULTI_PAXOS_OR_BOTH)
     void stoppedPeersWhoseStateFilesAreAllDamagedKeepEverything(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 100ms")) {
             awaitTrimmedJournals(ensemble);
@@ -140,7 +141,7 @@ class RepairIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
+    @MethodSource(Algorithms.ZAB_OR_BOTH)
     void killedPeersWhoseJournalsAreAllDamagedKeepEverything(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 10m")) {
             ensemble.peers.forEach(ServerProcess::pause);
@@ -157,7 +158,7 @@ class RepairIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
+    @MethodSource(Algorithms.MULTI_PAXOS_OR_BOTH)
     void runningPeersRepairTheStateFilesThatTheirScrubbersFindDamaged(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 100ms", "scrub.interval: 200ms")) {
             awaitTrimmedJournals(ensemble);
@@ -270,7 +271,7 @@ class RepairIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
+    @MethodSource(Algorithms.ZAB_OR_BOTH)
     void acceptLossOnTheMostDamagedPeerLosesOnlyTheRowDamagedEverywhere(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 100ms", "timing.initTicks: 30")) {
             awaitTrimmedJournals(ensemble);

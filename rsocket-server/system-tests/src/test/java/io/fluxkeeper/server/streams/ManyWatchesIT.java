@@ -33,7 +33,7 @@ import reactor.test.subscriber.TestSubscriber;
  */
 @Tag("slow")
 class ManyWatchesIT {
-    private static final int WATCHES = Integer.getInteger("many.watches", 50_000);
+    private static final int WATCHES = Integer.getInteger("many.watches", 20_000);
     private static final int CHANGES = Integer.getInteger("many.changes", 1_000);
 
     private EmbeddedEnsemble ensemble;

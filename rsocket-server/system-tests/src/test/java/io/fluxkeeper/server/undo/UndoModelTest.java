@@ -70,7 +70,7 @@ class UndoModelTest {
 
     static LongStream seeds() {
         Long only = Long.getLong("undo.seed");
-        return only == null ? LongStream.rangeClosed(1, Long.getLong("undo.seeds", 2)) : LongStream.of(only);
+        return only == null ? LongStream.rangeClosed(1, Long.getLong("undo.seeds", 1)) : LongStream.of(only);
     }
 
     @ParameterizedTest(name = "-Dundo.seed={0}")

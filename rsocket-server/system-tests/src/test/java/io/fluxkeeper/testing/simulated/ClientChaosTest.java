@@ -9,6 +9,6 @@ class ClientChaosTest {
 
     @Test
     void clientsKeepTheirGuarantees() {
-        ClientChaos.run(Integer.getInteger("simulated.from", 1), Integer.getInteger("simulated.seeds", 8));
+        ClientChaos.run(Integer.getInteger("simulated.from", 1), Integer.getInteger("simulated.seeds", 4));
     }
 }

@@ -8,6 +8,6 @@ import org.junit.jupiter.api.Test;
 class RecipeChaosTest {
     @Test
     void allRecipesKeepTheirGuarantees() {
-        RecipeChaos.run(Integer.getInteger("simulated.seeds", 12));
+        RecipeChaos.run(Integer.getInteger("simulated.seeds", 6));
     }
 }

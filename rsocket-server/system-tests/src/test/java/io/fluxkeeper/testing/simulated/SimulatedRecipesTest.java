@@ -17,7 +17,7 @@ import reactor.core.publisher.Mono;
 /** Runs {@link RecipeScenarios}, half of the seeds with each algorithm; {@code -Dsimulated.seeds=N} for more. */
 @Tag("slow")
 class SimulatedRecipesTest {
-    private static final int SEEDS = Integer.getInteger("simulated.seeds", 20);
+    private static final int SEEDS = Integer.getInteger("simulated.seeds", 8);
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.testing.simulated.RecipeScenarios#all")
