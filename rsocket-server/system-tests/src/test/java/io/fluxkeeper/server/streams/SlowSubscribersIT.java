@@ -18,8 +18,8 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.fault.FaultyProxy;
+import io.fluxkeeper.server.front.BufferMemory;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.rsocket.Payload;
@@ -147,15 +147,9 @@ class SlowSubscribersIT {
             System.gc();
             Runtime runtime = Runtime.getRuntime();
             long heap = runtime.totalMemory() - runtime.freeMemory();
-            least = Math.min(least, heap + directBuffers());
+            least = Math.min(least, heap + BufferMemory.directBytes());
         }
         return least;
-    }
-
-    private static long directBuffers() {
-        return ((ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT)
-                .metric()
-                .usedDirectMemory();
     }
 
     private static RSocket connectRaw(String address) {
