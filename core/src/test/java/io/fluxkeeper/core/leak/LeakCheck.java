@@ -7,15 +7,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.awaitility.core.ConditionTimeoutException;
-import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Fails a test class that leaves resources of one kind open, because they would disturb the later tests of the JVM. Subclasses are
- * registered as services, so they run after the class's own cleanup.
+ * registered as services.
  */
-public abstract class LeakCheck<T> implements BeforeAllCallback, AfterAllCallback {
+public abstract class LeakCheck<T> implements BeforeAllCallback {
     /** The configuration parameter for how long a resource that is being closed may outlive its class. */
     static final String GRACE = "test.leakGrace";
 
@@ -31,36 +30,47 @@ public abstract class LeakCheck<T> implements BeforeAllCallback, AfterAllCallbac
 
     @Override
     public final void beforeAll(ExtensionContext context) {
-        store(context).put(context.getUniqueId(), Set.copyOf(open()));
-    }
-
-    @Override
-    public final void afterAll(ExtensionContext context) {
         // A nested class may be the first to use what its enclosing class closes.
-        if (!context.getEnclosingTestClasses().isEmpty()) {
-            return;
-        }
-        Set<?> earlier = store(context).get(context.getUniqueId(), Set.class);
-        if (earlier == null || openBesides(earlier).isEmpty()) {
-            return;
-        }
-        Duration grace =
-                context.getConfigurationParameter(GRACE, Duration::parse).orElse(GRACE_DEFAULT);
-        try {
-            await().atMost(grace)
-                    .pollInSameThread()
-                    .until(() -> openBesides(earlier).isEmpty());
-        } catch (ConditionTimeoutException stillOpen) {
-            failFor(openBesides(earlier), context);
+        if (context.getEnclosingTestClasses().isEmpty()) {
+            context.getStore(ExtensionContext.Namespace.create(getClass())).put(Check.class, new Check(context));
         }
     }
 
-    private void failFor(Set<T> leaked, ExtensionContext context) {
+    /**
+     * JUnit closes a stored value after all callbacks, including the one that closes {@code @AutoClose} fields. The older
+     * JUnit of Spring Boot 3 needs the deprecated interface for that.
+     */
+    @SuppressWarnings("deprecation")
+    private final class Check implements AutoCloseable, ExtensionContext.Store.CloseableResource {
+        private final Set<T> earlier = Set.copyOf(open());
+        private final String testClass;
+        private final Duration grace;
+
+        Check(ExtensionContext context) {
+            testClass = context.getRequiredTestClass().getSimpleName();
+            grace = context.getConfigurationParameter(GRACE, Duration::parse).orElse(GRACE_DEFAULT);
+        }
+
+        @Override
+        public void close() {
+            if (openBesides(earlier).isEmpty()) {
+                return;
+            }
+            try {
+                await().atMost(grace)
+                        .pollInSameThread()
+                        .until(() -> openBesides(earlier).isEmpty());
+            } catch (ConditionTimeoutException stillOpen) {
+                failFor(openBesides(earlier), testClass);
+            }
+        }
+    }
+
+    private void failFor(Set<T> leaked, String testClass) {
         List<String> descriptions = leaked.stream().map(this::describe).sorted().toList();
         leaked.forEach(this::close);
         if (!leaked.isEmpty()) {
-            throw new AssertionError(context.getRequiredTestClass().getSimpleName() + " has left open:\n"
-                    + String.join("\n", descriptions));
+            throw new AssertionError(testClass + " has left open:\n" + String.join("\n", descriptions));
         }
     }
 
@@ -68,9 +78,5 @@ public abstract class LeakCheck<T> implements BeforeAllCallback, AfterAllCallbac
         Set<T> opened = new HashSet<>(open());
         opened.removeIf(earlier::contains);
         return opened;
-    }
-
-    private ExtensionContext.Store store(ExtensionContext context) {
-        return context.getStore(ExtensionContext.Namespace.create(getClass()));
     }
 }

@@ -29,7 +29,11 @@ public final class NestedRun {
                         listener);
         assertThat(listener.getSummary().getTestsSucceededCount()).isPositive();
         return listener.getSummary().getFailures().stream()
-                .map(failure -> failure.getException().getMessage())
+                .map(failure -> rootCause(failure.getException()).getMessage())
                 .toList();
+    }
+
+    private static Throwable rootCause(Throwable failure) {
+        return failure.getCause() == null ? failure : rootCause(failure.getCause());
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -25,17 +25,15 @@ class ProcessLeaksIT {
     }
 
     static class ClosingAtTheEnd {
+        @AutoClose
+        static final AutoCloseable LAST = () -> started.close();
+
         @Nested
         class Inner {
             @Test
             void starts() {
                 started = sleep();
             }
-        }
-
-        @AfterAll
-        static void close() {
-            started.close();
         }
     }
 
