@@ -73,7 +73,7 @@ public final class FluxkeeperAdmin {
         return new PeerOperations(session, null);
     }
 
-    /** Returns the administrative operations on any member, to which the connected peer relays them. They fail with {@link NotReachableException} if that member does not answer. Both peers must run version 0.5 or later. */
+    /** Returns the administrative operations on any member, to which the connected peer relays them. They fail with {@link NotReachableException} if that member does not answer.  */
     public PeerOperations peer(PeerId member) {
         return new PeerOperations(session, member);
     }

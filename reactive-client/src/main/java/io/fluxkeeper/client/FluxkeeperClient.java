@@ -140,7 +140,7 @@ public final class FluxkeeperClient {
 
     /**
      * Says when, where and by whom the znodes of a subtree were deleted or changed. With {@link TimelineQuery#FOLDED}, these are the
-     * rows of the console and of {@code history --timeline}. A peer of release 0.6.0 neither folds nor counts, and names no paths or clients.
+     * rows of the console and of {@code history --timeline}.
      */
     public Mono<PastTimeline> timeline(String path, TimelineQuery query) {
         return root.checked(() -> PastPages.of(session, root.resolve(path))
@@ -150,7 +150,7 @@ public final class FluxkeeperClient {
 
     private List<PastEvent> relative(List<PastEvent> events) {
         return events.stream()
-                .map(event -> event.path() == null ? event : event.withPath(root.relative(event.path())))
+                .map(event -> event.withPath(root.relative(Objects.requireNonNull(event.path()))))
                 .toList();
     }
 
@@ -421,6 +421,6 @@ public final class FluxkeeperClient {
         ZnodePath absolute = root.resolve(path);
         return recipe != null && recipe.contains(absolute)
                 ? this
-                : new FluxkeeperClient(session, boundSession, root, codec, new RecipeWrites(session, absolute));
+                : new FluxkeeperClient(session, boundSession, root, codec, new RecipeWrites(absolute));
     }
 }

@@ -7,8 +7,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Creates missing znodes, such as the client's root or a znode's parents. Each znode gets its own create request,
- * because an ensemble at an older semantics version cannot create parents in the same request.
+ * Creates missing znodes, such as the client's root or a znode's parents. Each gets its own request, so that the parents are open whatever
+ * the znode's ACL is.
  */
 final class MissingZnodes {
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);

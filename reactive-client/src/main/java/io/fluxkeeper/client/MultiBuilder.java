@@ -67,8 +67,8 @@ public final class MultiBuilder {
     }
 
     /**
-     * Sets bytes, text or a typed value, or creates the znode and its parents if it does not exist. Needs semantics version 7, and a
-     * path outside {@code /zookeeper}.
+     * Sets bytes, text or a typed value, or creates the znode and its parents if it does not exist. The path must lie
+     * outside {@code /zookeeper}.
      */
     public MultiBuilder put(String path, Object value) {
         return add(() -> new RecipeOperation.Put(ZnodePath.of(path), client.encode(value)));

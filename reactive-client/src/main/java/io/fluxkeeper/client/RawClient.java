@@ -29,7 +29,6 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
@@ -96,9 +95,7 @@ public final class RawClient {
                 throw new IllegalArgumentException(
                         "an ephemeral znode needs a session, but this client was built withoutSession()");
             }
-            return recipe == null
-                    ? sendCreate(create)
-                    : recipe.send(List.of(create), one -> sendCreate((Operation.Create) one.get(0)));
+            return sendCreate((Operation.Create) inheriting(List.of(create)).getFirst());
         });
     }
 
@@ -232,7 +229,7 @@ public final class RawClient {
     }
 
     Mono<Stat> put(ZnodePath path, byte @Nullable [] data) {
-        return root.checked(() -> new Upsert(client.withoutRoot(), root.resolve(path), data).run(session, recipe));
+        return root.checked(() -> new Upsert(client.withoutRoot(), root.resolve(path), data).run(recipe != null));
     }
 
     /** Deletes a znode regardless of its version. Fails with {@link NotEmptyException} if it has children. */
@@ -377,13 +374,13 @@ public final class RawClient {
                 // The constructor only validates here: it rejects ephemeral creates, which require a session.
                 new ClientRequest.Multi(operations, null);
             }
-            List<Operation> all = RootPrefixer.operations(root, operations);
+            List<Operation> all = inheriting(absolute(operations));
             if (all.isEmpty() || all.size() > ClientRequest.MULTI_OPERATIONS_MAX) {
                 throw new IllegalArgumentException("a multi transaction must have 1.."
                         + ClientRequest.MULTI_OPERATIONS_MAX + " operations, not " + all.size());
             }
             new ClientRequest.Multi(all, ClientSession.ANY_STAMP); // validates before the write gets its cxid
-            return recipe == null ? sendMulti(all) : recipe.send(all, this::sendMulti);
+            return session.write(Routes.ZNODE_MULTI, boundSession, stamp -> new ClientRequest.Multi(all, stamp));
         });
     }
 
@@ -391,8 +388,8 @@ public final class RawClient {
         return RootPrefixer.operations(root, operations);
     }
 
-    private Mono<ServerReply.MultiDone> sendMulti(List<Operation> all) {
-        return session.write(Routes.ZNODE_MULTI, boundSession, stamp -> new ClientRequest.Multi(all, stamp));
+    private List<Operation> inheriting(List<Operation> operations) {
+        return recipe == null ? operations : recipe.inheriting(operations);
     }
 
     /** Applies {@code then} if all conditions hold, and {@code otherwise} if not. */
@@ -401,24 +398,14 @@ public final class RawClient {
             boolean numbered = session.options().session();
             ClientRequest.When valid = new ClientRequest.When(
                     RootPrefixer.conditions(root, conditions),
-                    RootPrefixer.operations(root, then),
-                    RootPrefixer.operations(root, otherwise),
+                    inheriting(absolute(then)),
+                    inheriting(absolute(otherwise)),
                     numbered ? ClientSession.ANY_STAMP : null);
-            if (recipe == null) {
-                return sendWhen(valid.when(), valid.then(), valid.otherwise());
-            }
-            int split = valid.then().size();
-            return recipe.send(
-                    Stream.concat(valid.then().stream(), valid.otherwise().stream())
-                            .toList(),
-                    both -> sendWhen(valid.when(), both.subList(0, split), both.subList(split, both.size())));
+            return session.write(
+                    Routes.ZNODE_WHEN,
+                    boundSession,
+                    stamp -> new ClientRequest.When(valid.when(), valid.then(), valid.otherwise(), stamp));
         });
-    }
-
-    private Mono<ServerReply.Chosen> sendWhen(
-            List<Condition> conditions, List<Operation> then, List<Operation> otherwise) {
-        return session.write(
-                Routes.ZNODE_WHEN, boundSession, stamp -> new ClientRequest.When(conditions, then, otherwise, stamp));
     }
 
     /**

@@ -115,8 +115,8 @@ public final class TypedZnode<T> {
     }
 
     private Mono<T> create(T value) {
-        return MissingZnodes.withParents(
-                        client, znode.path(), client.raw().create(znode.path().value(), write(value)))
+        return client.raw()
+                .create(CreateSpec.of(znode.path().value()).data(write(value)).withParents())
                 .thenReturn(value);
     }
 

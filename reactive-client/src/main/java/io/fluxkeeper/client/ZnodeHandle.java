@@ -110,8 +110,7 @@ public final class ZnodeHandle {
     }
 
     /**
-     * Lists the znode's newest 100 revisions, even if it has been deleted. Fails with {@link BadRequestException} if
-     * the connected peer runs a release without znode history.
+     * Lists the znode's newest 100 revisions, even if it has been deleted.
      */
     public Mono<ZnodeHistory> history() {
         return history(null, REVISIONS_DEFAULT);
@@ -286,8 +285,8 @@ public final class ZnodeHandle {
 
     /**
      * Replaces the data, or creates the znode and its parents if the znode does not exist. The put keeps its place
-     * among this client's writes and later reads. It is one transaction from semantics version 7 on, and in versions 4 to 6
-     * if the data has at most 256 KiB and the client may read the znode.
+     * among this client's writes and later reads. It is one transaction. The path must lie outside {@code /zookeeper}, and have at
+     * most 2,048 characters.
      */
     public Mono<Stat> put(byte @Nullable [] data) {
         return client.raw().put(path, data);

@@ -156,9 +156,4 @@ final class ClientFixture implements AutoCloseable {
             return 0;
         }
     }
-
-    /** Rejects the next request as an ensemble below semantics version 7 does, so that recipes use ordinary writes. */
-    void rejectRecipeOperation() {
-        server.expect(ClientRequest.class).refuse(refused(ErrorCode.UNIMPLEMENTED, 1));
-    }
 }

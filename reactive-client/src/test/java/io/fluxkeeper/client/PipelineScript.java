@@ -32,9 +32,9 @@ public final class PipelineScript {
     private static final ApiCodec CBOR = ApiCodec.of(ApiCodec.Format.CBOR);
 
     private static final String UNKNOWN_ROUTE = ApiCodec.writeError(
-            ServerReply.Refused.of(Zxid.ZERO, ErrorCode.UNKNOWN_ROUTE, "a peer of the first version says so"));
+            ServerReply.Refused.of(Zxid.ZERO, ErrorCode.UNKNOWN_ROUTE, "the script has no shared streams"));
 
-    /** @param route null if peers of the first release do not know the route */
+    /** @param route null for an entry of a shared stream */
     private record Entry(int number, Routes.@Nullable Route<?, ?> route, byte[] data) {}
 
     private PipelineScript() {}

@@ -519,7 +519,7 @@ class WatchIT {
     }
 
     @Test
-    void resumePositionKeepsItsHistoryIdUnlessThePeerDoesNotSupportIt() {
+    void resumePositionKeepsItsHistoryId() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.watch(WatchSpec.znode("/a"))
                         .map(event -> event.position().history()))
@@ -532,12 +532,6 @@ class WatchIT {
                     TestServer.Received<Watch> watch = other.expect(Watch.class);
                     assertThat(watch.request.from()).isEqualTo(ChangePosition.after(zxid(2)));
                     assertThat(watch.request.from().history()).isEqualTo(77);
-                    watch.refuse(refused(ErrorCode.MALFORMED, 5));
-                    await().until(() -> scene.timer.delays().stream().anyMatch(delay -> delay.toMillis() < 1_000));
-                    scene.timer.advance(Duration.ofMillis(500));
-                    watch = other.expect(Watch.class);
-                    assertThat(watch.request.from()).isEqualTo(ChangePosition.after(zxid(2)));
-                    assertThat(watch.request.from().history()).isNull();
                 })
                 .thenCancel()
                 .verify(PATIENCE);
@@ -563,23 +557,6 @@ class WatchIT {
         assertThat(other.expect(ClientRequest.SetData.class).request.stamp().cxid())
                 .isEqualTo(1);
         set.cancel(true);
-    }
-
-    /** Watches beyond the first 1,000 use the pipeline, where older peers do not support them. */
-    @Test
-    void watchBeyondAnOlderPeersLimitFailsWithoutBeingSent() {
-        FluxkeeperClient client = scene.connect();
-        for (int i = 0; i < 1_000; i++) {
-            client.watch(WatchSpec.znode("/a")).subscribe(event -> {}, failed -> {});
-            server.expect(Watch.class);
-        }
-        StepVerifier.create(client.watch(WatchSpec.znode("/a").after(zxid(1))))
-                .expectErrorSatisfies(error -> assertThat(error)
-                        .isInstanceOf(TooBusyException.class)
-                        .hasMessageContaining(
-                                "this peer runs an older version, which allows only 1000 watches per client"))
-                .verify(PATIENCE);
-        server.expectNothing();
     }
 
     @Test

@@ -68,7 +68,7 @@ class WritesIT {
 
     /** Otherwise the peer would wait for the missing cxid forever, and reject every later write. */
     @Test
-    void cxidOfAWriteUnknownToAnOlderPeerIsFilledByANoOp() {
+    void cxidOfAWriteUnknownToThePeerIsFilledByANoOp() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> unknown = call(client.raw().setAcl("/a", null, -1));
         TestServer.Received<SetAcl> sent = server.expect(SetAcl.class);

@@ -124,17 +124,8 @@ public record HistoryReader(ClientSession session, ZnodePath path) {
 
     private Mono<ServerReply.History> page(@Nullable Zxid at, int limit, int offset, int length, Freshness freshness) {
         return session.read(
-                        Routes.ZNODE_HISTORY,
-                        freshness,
-                        stamp -> new ClientRequest.GetHistory(path, at, limit, offset, length, stamp))
-                .onErrorMap(
-                        BadRequestException.class,
-                        rejected -> rejected.code() == ErrorCode.UNKNOWN_ROUTE
-                                ? new BadRequestException(
-                                        ErrorCode.UNIMPLEMENTED,
-                                        "the connected peer runs an older release without znode history; upgrade that"
-                                                + " peer or connect to a newer one",
-                                        rejected)
-                                : rejected);
+                Routes.ZNODE_HISTORY,
+                freshness,
+                stamp -> new ClientRequest.GetHistory(path, at, limit, offset, length, stamp));
     }
 }

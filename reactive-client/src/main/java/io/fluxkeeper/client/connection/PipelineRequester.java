@@ -49,8 +49,8 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
             PipelineFormat.LENGTH_BYTES + PipelineFormat.NUMBER_BYTES + PipelineFormat.CODE_BYTES;
 
     /**
-     * Routes that bypass the pipeline although they have a compact encoding, because older peers accept them only as
-     * separate requests. {@code znode.children} must also be cancellable, because the peer may keep a point-in-time
+     * Routes that bypass the pipeline although they have a compact encoding, because they are too rare to gain from
+     * batching. {@code znode.children} must also be cancellable, because the peer may keep a point-in-time
      * view for the listing.
      */
     private static final Set<Routes.Route<?, ?>> SEPARATE =

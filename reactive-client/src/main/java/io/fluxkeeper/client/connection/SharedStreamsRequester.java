@@ -4,11 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ClientRequest;
-import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PipelineFormat;
 import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.Routes;
-import io.fluxkeeper.core.protocol.ServerReply;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
@@ -148,27 +146,13 @@ final class SharedStreamsRequester {
             if (isOver()) {
                 sendCancel(last);
             } else if (code != PipelineFormat.ANSWERED) {
-                refused(translateUnknownRoute(ApiCodec.readError(new String(bytes, offset, length, UTF_8))));
+                refused(ApiCodec.readError(new String(bytes, offset, length, UTF_8)));
             } else if (last) {
                 completed();
             } else {
                 sendPendingCredit();
                 arrived(bytes, offset, length);
             }
-        }
-
-        /**
-         * Translates UNKNOWN_ROUTE to LIMIT_REACHED. An older peer answers UNKNOWN_ROUTE because it does not support
-         * shared streams, so the client cannot open any more watches on that peer.
-         */
-        private static ServerReply.Refused translateUnknownRoute(ServerReply.Refused refused) {
-            return refused.code() != ErrorCode.UNKNOWN_ROUTE
-                    ? refused
-                    : ServerReply.Refused.of(
-                            refused.zxid(),
-                            ErrorCode.LIMIT_REACHED,
-                            "this peer runs an older version, which allows only " + Link.OWN_STREAMS_MAX
-                                    + " watches per client");
         }
 
         private void sendPendingCredit() {

@@ -81,7 +81,7 @@ final class PartitionsReader {
         return recipe.build(workers.first(), workers.size(), max);
     }
 
-    Mono<Workers> workers(ZnodePath directory, int count) {
+    private Mono<Workers> workers(ZnodePath directory, int count) {
         return listings.head(directory, null, Listings.PAGE_SIZE, true)
                 .map(page -> workers(page, Math.min(count, PARTITIONS_MAX)))
                 .defaultIfEmpty(new Workers(List.of(), 0, 0L));

@@ -23,14 +23,12 @@ final class RunReader {
 
     private final Listings listings;
     private final QueueReader queues;
-    private final PartitionsReader partitions;
     private final int max;
 
     /** @param max how many workers to list */
     RunReader(Listings listings, int max) {
         this.listings = listings;
         this.queues = new QueueReader(listings, max);
-        this.partitions = new PartitionsReader(listings, max);
         this.max = max;
     }
 
@@ -92,23 +90,21 @@ final class RunReader {
                         recipe.problem("its queue is missing or unreadable").build(List.of(), 0, max)));
     }
 
-    /** Reads a run that no worker has started, or that workers of 0.4.0 or earlier divide by pages. */
+    /** Reads a run that no worker has moved to its queue. */
     private Mono<Recipe> beforeQueue(RunLayout run, Plan plan, @Nullable Long done, Recipe.Builder recipe) {
         return listings.firstChildren(ZnodePath.of(run.states()), Listings.PAGE_SIZE)
                 .map(RunReader::failuresIn)
-                .flatMap(failed -> partitions
-                        .workers(run.olderWorkers(), plan.pages())
-                        .map(workers -> {
-                            recipe.count("failed", (long) failed.size()).count("workers", workers.size());
-                            if (workers.size() == 0 && isUnfinished(plan, done, (long) failed.size())) {
-                                recipe.problem(NO_WORKER);
-                            }
-                            failed.entrySet().stream()
-                                    .limit(QueueReader.EXAMPLES_MAX)
-                                    .forEach(task -> recipe.problem(
-                                            "task " + task.getKey() + " has failed permanently: " + task.getValue()));
-                            return recipe.build(workers.first(), workers.size(), max);
-                        }));
+                .map(failed -> {
+                    recipe.count("failed", (long) failed.size()).count("workers", 0L);
+                    if (isUnfinished(plan, done, (long) failed.size())) {
+                        recipe.problem(NO_WORKER);
+                    }
+                    failed.entrySet().stream()
+                            .limit(QueueReader.EXAMPLES_MAX)
+                            .forEach(task -> recipe.problem(
+                                    "task " + task.getKey() + " has failed permanently: " + task.getValue()));
+                    return recipe.build(List.of(), 0, max);
+                });
     }
 
     private static SortedMap<Integer, String> failuresIn(List<ListedChild> states) {

@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.past;
 
-import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.session.ClientSession;
@@ -65,18 +64,11 @@ public record PastPages(
         return readTimeline(null).map(page -> withPaths(Objects.requireNonNull(page.timeline())));
     }
 
-    /** Reads a summary. A peer of release 0.6.0 rejects the query, so its plain list is narrowed here. Its events have no path. */
+    /** Reads the summary of the events that match the query. */
     public Mono<PastTimeline> timeline(TimelineQuery query) {
         return readTimeline(query)
                 .map(page -> Objects.requireNonNull(page.summary()))
-                .map(summary -> summary.withEvents(withPaths(summary.events())))
-                .onErrorResume(
-                        BadRequestException.class,
-                        rejected -> readTimeline(null)
-                                .map(page -> Objects.requireNonNull(page.timeline()).stream()
-                                        .filter(event -> query.overlaps(event.timeMillis(), event.endMillis()))
-                                        .toList())
-                                .map(events -> new PastTimeline(events, 0, 0, List.of())));
+                .map(summary -> summary.withEvents(withPaths(summary.events())));
     }
 
     private List<PastEvent> withPaths(List<PastEvent> events) {
@@ -86,16 +78,10 @@ public record PastPages(
     }
 
     private Mono<ServerReply.Past> readTimeline(@Nullable TimelineQuery query) {
-        return overview()
-                .flatMap(overview -> overview.limits() == null
-                        ? Mono.error(new BadRequestException(
-                                ErrorCode.UNIMPLEMENTED,
-                                "the connected peer runs an older release, which cannot list deletions; upgrade it, or revert to a point in time",
-                                null))
-                        : read(
-                                false,
-                                stamp -> new ClientRequest.GetPast(
-                                        path, null, null, false, null, 0, 0, stamp, false, null, true, query)));
+        return read(
+                false,
+                stamp -> new ClientRequest.GetPast(
+                        path, null, null, false, null, 0, 0, stamp, false, null, true, query));
     }
 
     /** Reads a page of the changes since a point, whose values may be cut. */
@@ -213,12 +199,6 @@ public record PastPages(
     }
 
     private static Throwable explained(Throwable failure) {
-        if (failure instanceof BadRequestException rejected && rejected.code() == ErrorCode.UNKNOWN_ROUTE) {
-            return new BadRequestException(
-                    ErrorCode.UNIMPLEMENTED,
-                    "the connected peer runs an older release, which keeps no past; upgrade the ensemble",
-                    rejected);
-        }
         if (failure instanceof RefusedException rejected && rejected.code() == ErrorCode.PAST_INCOMPLETE) {
             ServerReply.Refused refused = rejected.refused();
             Long earliest = refused.expected();

@@ -13,8 +13,6 @@ import reactor.core.publisher.Mono;
 
 /** Tells before a delete whether the undo log will keep it. */
 public final class UndoForecast {
-    /** A peer of release 0.5.0 reports no limits. These are its defaults. */
-    private static final UndoLimits OLD_PEER = new UndoLimits(7, null, 1L << 20, false);
 
     /** An upper bound on the size of an undo record or an ACL entry, without its text and data. */
     private static final int RECORD_BYTES = 136;
@@ -22,7 +20,7 @@ public final class UndoForecast {
     private UndoForecast() {}
 
     static UndoLimits limitsOf(ServerReply.Past overview) {
-        return Objects.requireNonNullElse(overview.limits(), OLD_PEER);
+        return Objects.requireNonNull(overview.limits());
     }
 
     public static Mono<UndoLimits> limits(PastPages pages) {
@@ -57,9 +55,7 @@ public final class UndoForecast {
                     .scan(Long::sum)
                     .filter(bytes -> bytes > bytesMax)
                     .next()
-                    .map(bytes -> limits.semanticsVersion() < 8
-                            ? "before semantics version " + 8 + ", a full undo log drops a delete of this size first"
-                            : "the subtree is too large for the setting undoBytesMax, or for the free disk space");
+                    .map(bytes -> "the subtree is too large for the setting undoBytesMax, or for the free disk space");
         });
     }
 

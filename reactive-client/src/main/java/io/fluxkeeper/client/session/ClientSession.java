@@ -53,7 +53,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
-import reactor.util.context.ContextView;
 
 /**
  * A client's session with the ensemble, from the first connection until it is closed or expires. A client built with
@@ -334,11 +333,6 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
                                 Context.of(sink.contextView()).put(WriteSequence.class, sequence)));
             }
         }));
-    }
-
-    /** Whether a subscriber with this context is one of the steps of {@link #inOrder(ZnodePath, Mono)}. */
-    public static boolean isInSequence(ContextView context) {
-        return context.hasKey(WriteSequence.class);
     }
 
     private <R> Mono<R> observed(Routes.Route<?, R> route, Mono<R> call) {

@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
@@ -96,9 +95,8 @@ final class EnsembleGuard {
         }
     }
 
-    /** See {@link EnsemblePin#check}. */
-    void check(Link link, ServerReply.Status status, Consumer<Verdict> then, Consumer<Throwable> failed) {
-        pin.check(link, status, then, failed);
+    Verdict check(ServerReply.Status status) {
+        return pin.check(status);
     }
 
     /**
@@ -151,15 +149,8 @@ final class EnsembleGuard {
             StatusRequest.FollowUp check = new StatusRequest.FollowUp() {
                 @Override
                 public void onStatus(Link link, ServerReply.Status status, Runnable done) {
-                    finding.set(Finding.OWN);
-                    pin.check(
-                            link,
-                            status,
-                            verdict -> {
-                                finding.set(findingOf(verdict));
-                                done.run();
-                            },
-                            failed -> done.run());
+                    finding.set(findingOf(pin.check(status)));
+                    done.run();
                 }
 
                 @Override
@@ -199,9 +190,7 @@ final class EnsembleGuard {
         pin.warn(warning);
         pin.moveTo(verdict.theirs());
         addresses.setDiscovered(List.of());
-        if (verdict.byId()) {
-            host.onOtherEnsemble();
-        }
+        host.onOtherEnsemble();
     }
 
     private Throwable otherEnsemble(Address peer, Verdict verdict) {
@@ -231,16 +220,12 @@ final class EnsembleGuard {
 
     /** Skips the follow-up at a peer of another ensemble. The result may run on any event loop. */
     StatusRequest.FollowUp ifOwn(StatusRequest.FollowUp then) {
-        return (link, status, done) -> pin.check(
-                link,
-                status,
-                verdict -> {
-                    if (verdict.match() == Match.OTHER) {
-                        done.run();
-                    } else {
-                        then.onStatus(link, status, done);
-                    }
-                },
-                failed -> done.run());
+        return (link, status, done) -> {
+            if (pin.check(status).match() == Match.OTHER) {
+                done.run();
+            } else {
+                then.onStatus(link, status, done);
+            }
+        };
     }
 }

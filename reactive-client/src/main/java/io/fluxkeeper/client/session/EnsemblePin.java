@@ -1,13 +1,7 @@
 package io.fluxkeeper.client.session;
 
 import io.fluxkeeper.client.connection.Address;
-import io.fluxkeeper.client.connection.Link;
-import io.fluxkeeper.client.connection.ReplyHandler;
-import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.protocol.ClientRequest;
-import io.fluxkeeper.core.protocol.ErrorCode;
-import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.util.HashMap;
 import java.util.List;
@@ -17,15 +11,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which ensemble a client belongs to, which is the first one that has served it, and recognizes its peers. Peers
- * report their ensemble's id from version 0.7 on; older ones are recognized by their member list. The successive clients of
- * a command line share one pin. Thread-safe. Internal API.
+ * Remembers which ensemble a client belongs to, which is the first one that has served it, and recognizes its peers by
+ * their ensemble id. The successive clients of a command line share one pin. Thread-safe. Internal API.
  */
 public final class EnsemblePin {
     /** Whether a peer belongs to the pinned ensemble. */
     enum Match {
         SAME,
         OTHER,
+        /** The peer belongs to no ensemble yet, or the client does not. */
         UNKNOWN
     }
 
@@ -48,37 +42,18 @@ public final class EnsemblePin {
             return new Identity(list.ensemble(), Map.copyOf(members));
         }
 
-        /**
-         * Without ids, a member in common identifies the ensemble, because members are usually replaced a few at a time. The
-         * answering peer does not count, since it may have taken over a member's address, unless it is the only member.
-         */
-        Match match(PeerId answering, Identity theirs) {
-            if (id != null && theirs.id != null) {
-                return id.equals(theirs.id) ? Match.SAME : Match.OTHER;
-            }
-            if (members.isEmpty() || theirs.members.isEmpty()) {
-                return Match.UNKNOWN;
-            }
-            boolean common = members.entrySet().stream()
-                    .filter(member -> members.size() == 1 || !member.getKey().equals(answering))
-                    .anyMatch(member -> member.getValue().equals(theirs.members.get(member.getKey())));
-            return common ? Match.SAME : Match.OTHER;
-        }
-
         @Override
         public String toString() {
-            return id != null
-                    ? "ensemble " + id
-                    : "the ensemble of " + members.values().stream().sorted().toList();
+            return "ensemble " + id;
         }
     }
 
-    /**
-     * The result of checking a peer.
-     *
-     * @param byId whether ids were compared, which leaves no doubt
-     */
-    record Verdict(Match match, boolean byId, Identity theirs, ServerReply.Status status) {}
+    /** The result of checking a peer. */
+    record Verdict(Match match, ServerReply.Status status) {
+        Identity theirs() {
+            return new Identity(status.ensemble(), Map.of());
+        }
+    }
 
     /**
      * An entry that does not say where to reach its member, which picks a free port or listens on all interfaces. A single
@@ -100,11 +75,10 @@ public final class EnsemblePin {
     }
 
     boolean isSet() {
-        Identity own = pinned;
-        return own.id != null || !own.members.isEmpty();
+        return pinned.id != null;
     }
 
-    /** Records what a peer of the client's ensemble has said. Keeps what that peer's version does not report. */
+    /** Records what a peer of the client's ensemble has said. A status does not list the members, so they are kept. */
     synchronized void learn(Identity said) {
         pinned = new Identity(
                 said.id == null ? pinned.id : said.id, said.members.isEmpty() ? pinned.members : said.members);
@@ -136,41 +110,12 @@ public final class EnsemblePin {
                 .toList();
     }
 
-    /**
-     * Checks the peer that has sent this status, and asks it for its members if ids cannot be compared. Exactly one callback
-     * runs, on the connection's event loop, unless the connection is closed first.
-     */
-    void check(Link link, ServerReply.Status status, Consumer<Verdict> then, Consumer<Throwable> failed) {
-        Identity own = pinned;
-        Identity brief = new Identity(status.ensemble(), Map.of());
-        boolean byId = own.id != null && brief.id != null;
-        Consumer<Identity> judge =
-                theirs -> then.accept(new Verdict(own.match(status.peer(), theirs), byId, theirs, status));
-        if (byId || own.members.isEmpty() || !status.serving()) { // only a peer that serves lists the members
-            judge.accept(brief);
-            return;
+    /** Checks the peer that has sent this status. */
+    Verdict check(ServerReply.Status status) {
+        String own = pinned.id;
+        if (own == null || status.ensemble() == null) {
+            return new Verdict(Match.UNKNOWN, status);
         }
-        link.request(
-                Routes.ENSEMBLE_MEMBERS, new ClientRequest.ListMembers(), 0, new ReplyHandler<ServerReply.Members>() {
-                    @Override
-                    public void onReply(ServerReply.Members members, int any) {
-                        judge.accept(Identity.of(members));
-                    }
-
-                    @Override
-                    public void onRefused(ServerReply.Refused refused, int any) {
-                        if (refused.code().next()
-                                == ErrorCode.Next.BAD_REQUEST) { // the peer is too old for this request
-                            judge.accept(brief);
-                        } else {
-                            failed.accept(ErrorResponses.exceptionOf(refused, 0));
-                        }
-                    }
-
-                    @Override
-                    public void onLost(Throwable cause, int any) {
-                        failed.accept(cause);
-                    }
-                });
+        return new Verdict(own.equals(status.ensemble()) ? Match.SAME : Match.OTHER, status);
     }
 }

@@ -6,7 +6,6 @@ import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.core.protocol.ClientRequest;
-import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Referral;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -132,14 +131,10 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
         return Address.parse(member.substring(0, member.lastIndexOf(':', last - 1)) + member.substring(last));
     }
 
-    /** Stops polling if the server is too old to support the request. The known addresses stay in use. */
     @Override
     public void onRefused(ServerReply.Refused refused, int any) {
         learnFrom(refused.message());
         awaitsService = !pin.isSet();
-        if (refused.code().next() == ErrorCode.Next.BAD_REQUEST) {
-            stop();
-        }
     }
 
     @Override

@@ -13,8 +13,8 @@ import reactor.core.Disposables;
 /**
  * Checks that the peer of a client with watches, but without a session, keeps up with the leader. Such a client sends no
  * heartbeats, and a quiet watch looks the same as a stale one. A peer that has lost its quorum disconnects its watchers,
- * but a peer of version 0.5 or older does not, and neither does a follower that still hears its leader's old messages. All
- * of them reject a sync that they cannot complete within {@code replica.readWait}. Confined to the client's event loop.
+ * but a follower that still hears its leader's old messages does not. Both reject a sync that they cannot complete within
+ * {@code replica.readWait}. Confined to the client's event loop.
  */
 final class PeerLagProbe implements ReplyHandler<ServerReply.Synced> {
 

@@ -398,14 +398,10 @@ final class SessionAttacher {
                     Routes.ENSEMBLE_STATUS,
                     new ClientRequest.EnsembleStatus(),
                     0,
-                    new Step<ServerReply.Status>(status ->
-                            guard.check(found, status, verdict -> onVerdict(found, verdict, then), this::refused)));
+                    new Step<ServerReply.Status>(status -> onVerdict(found, guard.check(status), then)));
         }
 
         private void onVerdict(Link found, EnsemblePin.Verdict verdict, Consumer<EnsemblePin.Verdict> then) {
-            if (attempt != this) {
-                return;
-            }
             if (verdict.match() == EnsemblePin.Match.OTHER) {
                 await(found, guard.leaveFor(found.address(), verdict), () -> then.accept(verdict));
             } else if (guard.accept(verdict)) {
@@ -453,7 +449,7 @@ final class SessionAttacher {
             if (attempt != this || found == null || refused.code() != ErrorCode.SESSION_EXPIRED) {
                 believe(refused);
             } else if (guard.isPinned()) {
-                admit(found, verdict -> onExpiry(found, refused, verdict.byId()));
+                admit(found, verdict -> onExpiry(found, refused, verdict.match() != EnsemblePin.Match.UNKNOWN));
             } else {
                 onExpiry(found, refused, false);
             }

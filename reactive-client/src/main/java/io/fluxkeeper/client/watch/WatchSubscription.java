@@ -392,11 +392,6 @@ public final class WatchSubscription implements Subscription {
             // The session will either resume this watch with openOn() or terminate it with end().
             return;
         }
-        if (refused.code() == ErrorCode.MALFORMED && forgetHistory()) {
-            // Older peers reject the history field, so the request is retried without that field.
-            retryLater();
-            return;
-        }
         if (refused.code() == ErrorCode.OTHER_HISTORY) {
             host.onHistoryChanged(refused.zxid());
         }
@@ -412,15 +407,6 @@ public final class WatchSubscription implements Subscription {
         } else {
             end(ErrorResponses.exceptionOf(refused, 0));
         }
-    }
-
-    private boolean forgetHistory() {
-        ChangePosition known = position;
-        if (known == null || known.history() == null) {
-            return false;
-        }
-        position = new ChangePosition(known.zxid(), known.ordinal());
-        return true;
     }
 
     private boolean withinRetryTimeout() {

@@ -145,7 +145,7 @@ class PipelineRequesterTest {
     }
 
     /**
-     * Only znode operations share the pipeline, because older peers support no others there. A listing that may need to
+     * Only znode operations share the pipeline. A listing that may need to
      * be cancelled gets a separate stream.
      */
     @Test

@@ -248,21 +248,17 @@ class SubtreeHoldersTest {
     }
 
     @Test
-    void runOfOlderWorkersIsReadFromItsPages() {
+    void runWithoutAQueueIsReadFromItsPages() {
         Tasks.of("/older/a", String.class, Integer.class)
                 .submit(client, List.of("1", "2"))
                 .block(SOON);
         client.raw()
                 .set("/older/a/states/0", "{\"done\":[],\"failed\":{\"0\":\"no disk\"}}".getBytes(UTF_8))
                 .block(SOON);
-        running.add(Partitions.of("/older/a/pages", 2)
-                .work(client, Worker.named("old"), page -> Mono.never())
-                .subscribe());
-
         awaitHolders("/older", """
-                run /older/a: 2 tasks, 0 done, 1 failed, 1 worker
+                run /older/a: 2 tasks, 0 done, 1 failed, 0 workers
+                  ! no worker is running
                   ! task 0 has failed permanently: no disk
-                  works AGE old HOST has 0-1
                 """);
     }
 

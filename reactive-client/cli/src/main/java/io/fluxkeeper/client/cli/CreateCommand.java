@@ -1,10 +1,8 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -118,9 +116,7 @@ final class CreateCommand extends ServiceCommand {
         CreateSpec wanted = wanted().data(value);
         ServerReply.Created created;
         try {
-            created = parents
-                    ? createWithParents(wanted, client, service)
-                    : service.awaitWrite(client.raw().create(wanted));
+            created = service.awaitWrite(client.raw().create(parents ? wanted.withParents() : wanted));
         } catch (NoNodeException noParent) {
             if (parents) {
                 throw noParent;
@@ -130,37 +126,6 @@ final class CreateCommand extends ServiceCommand {
         }
         print(created);
         return ephemeral && !environment().outlivesCommand() ? hold(client, service) : Cli.OK;
-    }
-
-    private ServerReply.Created createWithParents(CreateSpec wanted, FluxkeeperClient client, BlockingClient service)
-            throws InterruptedException {
-        try {
-            return service.awaitWrite(client.raw().create(wanted.withParents()));
-        } catch (BadRequestException tooOld) {
-            // Either the server is too old to create parents, or they do not fit in one transaction. Fall back to
-            // creating the parents one by one.
-        }
-        try {
-            return service.awaitWrite(client.raw().create(wanted));
-        } catch (NoNodeException noParent) {
-            createParents(client, service);
-            return service.awaitWrite(client.raw().create(wanted));
-        }
-    }
-
-    /**
-     * Creates the missing parents with the same ACL as the new znode. The parent's ACL decides who may delete a znode,
-     * so an open ACL on the parent would let anyone delete the new znode.
-     */
-    private void createParents(FluxkeeperClient client, BlockingClient service) throws InterruptedException {
-        for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
-            try {
-                service.awaitWrite(client.raw()
-                        .create(CreateSpec.of(path.substring(0, end)).acl(aclOrNull())));
-            } catch (NodeExistsException alreadyExists) {
-                // this parent already exists; continue with the next level
-            }
-        }
     }
 
     private void print(ServerReply.Created created) {

@@ -131,7 +131,8 @@ final class DeleteCommand extends ServiceCommand {
         RecursiveDelete deletion = new RecursiveDelete(service.forWrites(), service, path);
         boolean gone = false;
         try {
-            gone = deletion.run();
+            deletion.run();
+            gone = true;
         } finally {
             if (!gone && deletion.deleted() > 0) {
                 environment().console().printError("stopped after deleting " + OutputFormat.znodes(deletion.deleted()));
@@ -144,12 +145,6 @@ final class DeleteCommand extends ServiceCommand {
                             List.of("--to", PastPoint.argument(PointInTime.of(start))));
                 }
             }
-        }
-        if (!gone) {
-            environment()
-                    .console()
-                    .printError("NOT_EMPTY: cannot delete " + path + ": other clients keep creating znodes below it");
-            return Cli.REFUSED;
         }
         print(
                 () -> OutputFormat.znodes(deletion.deleted()) + " deleted",

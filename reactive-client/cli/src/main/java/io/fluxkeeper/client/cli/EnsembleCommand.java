@@ -81,9 +81,7 @@ final class EnsembleCommand extends ServiceCommand {
         Zxid written;
         try {
             changes.keySet().forEach(PeerId::new); // rejects an invalid id even if nothing is written
-            written = change.isNeedless()
-                    ? change.before().zxid()
-                    : service.awaitWrite(change.removed().isEmpty() ? write : write.or(seenElsewhere(service, change)));
+            written = change.isNeedless() ? change.before().zxid() : service.awaitWrite(write);
         } catch (IllegalArgumentException wrong) {
             throw usageError(String.valueOf(wrong.getMessage()));
         }
@@ -92,20 +90,6 @@ final class EnsembleCommand extends ServiceCommand {
                         .console()
                         .printError("warning: peer " + id + " is not a member, so there was nothing to remove"));
         return follow(service, change, poll(service, client, change, written), startNanos);
-    }
-
-    /** A leader of an earlier release cuts a removed observer off before it can answer the write. Never ends by itself: the write has the timeout. */
-    private static Mono<Zxid> seenElsewhere(BlockingClient service, MembershipChange change) {
-        return Mono.defer(() -> service.queryAnonymously(
-                        change.remainingAddresses(),
-                        other -> other.admin()
-                                .members()
-                                .list()
-                                .filter(change::isRecordedIn)
-                                .repeatWhenEmpty(polls -> polls.delayElements(POLL_INTERVAL))))
-                .map(ServerReply.Members::zxid)
-                .delaySubscription(POLL_INTERVAL, Schedulers.boundedElastic())
-                .onErrorResume(unavailable -> Mono.never());
     }
 
     /** The change may remove the only peer that accepts the command's credential, so the other members are asked too. */

@@ -33,14 +33,6 @@ final class Failures {
         return exitCode(failure);
     }
 
-    /**
-     * Whether the peer rejected the request as unsupported. Either the peer runs an older release, or the request needs
-     * a higher semantics version than the ensemble has enabled.
-     */
-    static boolean isUnsupported(BadRequestException refused) {
-        return refused.code() == ErrorCode.UNIMPLEMENTED || refused.code() == ErrorCode.UNKNOWN_ROUTE;
-    }
-
     /** Whether the ensemble or the client rejected a request with this code. */
     static boolean hasCode(Throwable failure, ErrorCode code) {
         return failure instanceof RefusedException refused && refused.code() == code

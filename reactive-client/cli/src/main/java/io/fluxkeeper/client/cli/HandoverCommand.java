@@ -1,7 +1,5 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.BadRequestException;
-import io.fluxkeeper.client.FluxkeeperAdmin;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
@@ -18,7 +16,6 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import reactor.core.Exceptions;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "handover",
@@ -53,11 +50,11 @@ final class HandoverCommand extends ServiceCommand {
         ServerReply.Status view = Objects.requireNonNull(old.status());
         PeerId from = Objects.requireNonNullElse(view.leader(), view.peer());
         long startNanos = System.nanoTime();
-        PeerResponse<ServerReply.HandedOver> answer = service.query(old, client -> handOver(client.admin(), from));
+        // The request names the leader, because a load balancer may lead this connection to any peer.
+        PeerResponse<ServerReply.HandedOver> answer =
+                service.query(old, client -> client.admin().peer(from).handOver(to));
         if (answer.failure() != null) {
-            throw answer.failure() instanceof BadRequestException refused && Failures.isUnsupported(refused)
-                    ? new IllegalStateException(PeerFailures.describe(refused))
-                    : Exceptions.propagate(answer.failure());
+            throw Exceptions.propagate(answer.failure());
         }
         PeerId leader = awaitLeader(service, view.epoch());
         long millis = (System.nanoTime() - startNanos) / 1_000_000;
@@ -80,15 +77,6 @@ final class HandoverCommand extends ServiceCommand {
         return peers.stream()
                 .filter(peer -> peer.status() != null && wanted.test(peer.status()))
                 .findFirst();
-    }
-
-    /** Names the leader in the request, because a load balancer may lead this connection to any peer. */
-    private Mono<ServerReply.HandedOver> handOver(FluxkeeperAdmin admin, PeerId leader) {
-        return admin.peer(leader)
-                .handOver(to)
-                .onErrorResume(
-                        failure -> failure instanceof BadRequestException refused && Failures.isUnsupported(refused),
-                        olderRelease -> admin.peer().handOver(to));
     }
 
     /**

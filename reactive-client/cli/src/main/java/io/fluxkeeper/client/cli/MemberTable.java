@@ -47,7 +47,7 @@ record MemberTable(ServerReply.Members list, Map<String, ServerReply.Status> sta
         return client.admin()
                 .peer(member.peer())
                 .status()
-                // A member that runs an older release, or is not linked with the connected peer, is asked directly.
+                // A member that is not linked with the connected peer is asked directly.
                 .onErrorResume(failure -> Mono.defer(() -> service.statusOf(address))
                         .subscribeOn(Schedulers.boundedElastic()) // loads the TLS files
                         .mapNotNull(PeerStatus::status))

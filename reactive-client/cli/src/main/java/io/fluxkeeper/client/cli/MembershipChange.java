@@ -1,7 +1,6 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.EnsembleMembers;
-import io.fluxkeeper.core.protocol.Referral;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Member;
 import java.util.List;
@@ -54,12 +53,6 @@ record MembershipChange(ServerReply.Members before, Map<Integer, String> changes
                 .toList();
     }
 
-    boolean isRecordedIn(ServerReply.Members now) {
-        return now.zxid().isAfter(before.zxid())
-                && !Objects.equals(now.version(), before.version())
-                && !isOverriddenIn(now);
-    }
-
     /** Whether a later change has taken back an addition, a removal or a change of role. */
     boolean isOverriddenIn(ServerReply.Members now) {
         return Stream.concat(changes.keySet().stream(), removed().stream())
@@ -97,7 +90,7 @@ record MembershipChange(ServerReply.Members before, Map<Integer, String> changes
 
     /**
      * Whether a removed peer's status shows that the whole change is complete. All voters change in one step, but an observer leaves
-     * before that. Peers of earlier releases, which give no referral, advise a stop too early.
+     * before that.
      */
     boolean isConfirmedBy(ServerReply.Status status) {
         String note = status.note();
@@ -107,7 +100,6 @@ record MembershipChange(ServerReply.Members before, Map<Integer, String> changes
         return removes(id)
                 && (voted || !all && changes.size() == 1)
                 && note != null
-                && note.contains("peer " + id + " is no longer a member: stop it")
-                && !Referral.addressesIn(note).isEmpty();
+                && note.contains("peer " + id + " is no longer a member: stop it");
     }
 }

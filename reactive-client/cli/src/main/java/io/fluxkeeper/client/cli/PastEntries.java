@@ -49,7 +49,7 @@ final class PastEntries {
         }
     }
 
-    /** Returns how far back the past of a subtree reaches, for a hint. Null if the ensemble cannot say, such as an older one. */
+    /** Returns how far back the past of a subtree reaches, for a hint. Null if the ensemble cannot say. */
     static @Nullable PastReach reachIfKnown(BlockingClient service, ZnodePath path) throws InterruptedException {
         try {
             return service.await(service.forReads().pastReach(path.value()));

@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
 import java.util.List;
@@ -27,15 +26,6 @@ final class PeerFailures {
     }
 
     static String describe(Throwable failure) {
-        if (failure instanceof BadRequestException refused
-                && (Failures.isUnsupported(refused) || cannotRelay(refused))) {
-            return "this peer's version does not support the request";
-        }
         return failure.getMessage() == null ? failure.toString() : failure.getMessage();
-    }
-
-    /** Whether the connected peer relays requests, but does not know the route that it was asked to relay. */
-    private static boolean cannotRelay(BadRequestException refused) {
-        return String.valueOf(refused.getMessage()).contains("field 'route'");
     }
 }

@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
         })
 final class PurgeCommand extends ServiceCommand {
     static final String LIMITS = "Current values and old backups are not erased."
-            + " From semantics version 8, each running peer cleans its files within about ten minutes.";
+            + " Each running peer cleans its files within about ten minutes.";
     static final String SIDE_EFFECT =
             "The change log is emptied: the history of every znode starts anew, and watches that lag behind are reset.";
 

@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.protocol.Operation;
@@ -25,7 +24,7 @@ import reactor.core.scheduler.Schedulers;
  * with them. Creating a child advances a counter, so the counters are raised after the znodes are written.
  *
  * <p>If a counter cannot be set, it is advanced by creating and deleting children. A name alone justifies those writes only for a
- * copied directory whose source states no counter, as in the exports of 0.4.0. Not thread-safe.
+ * copied directory whose source states no counter, as in an old or handwritten export. Not thread-safe.
  */
 final class SequenceCounters {
     /** The leading zero tells a sequence number from a timestamp. */
@@ -155,7 +154,7 @@ final class SequenceCounters {
                 .multi(List.of(new RecipeOperation.Sequence(path, next)))
                 .then(Mono.<String>empty())
                 .onErrorResume(
-                        failure -> failure instanceof BadRequestException || failure instanceof RefusedException,
+                        RefusedException.class,
                         refused -> target.raw()
                                 .exists(path.value())
                                 .flatMap(stat -> next - counterOf(stat) > stepsMax
@@ -164,7 +163,7 @@ final class SequenceCounters {
                 .onErrorResume(RefusedException.class, refused -> Mono.just(Failures.describe(refused)));
     }
 
-    /** Works at every semantics version and without ADMIN. No reader sees the child, but watches report it. */
+    /** Works  without ADMIN. No reader sees the child, but watches report it. */
     private Mono<Void> advance(ZnodePath path, int steps) {
         ZnodePath child = path.child("fluxkeeper-sequence");
         List<Operation> step = List.of(

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
             "Prints the settings of the ensemble, or changes them atomically without a restart.",
             "Changes apply to all peers at once; a session keeps the timeout it was opened with.",
             "If a lower undoMillis or undoBytesMax would erase a part of the past now, the command asks first.",
-            "From semantics version 8, undoBytesMax=0 lets the room follow the size of the tree.",
+            "undoBytesMax=0 lets the room follow the size of the tree.",
             "Raising semanticsVersion is permanent: older releases can no longer read the data.",
             ""
         })
@@ -69,7 +69,6 @@ final class SettingsCommand extends ServiceCommand {
             service.awaitWrite(client.admin().changeSettings(changes));
         }
         ServerReply.Settings settings = service.await(client.admin().settings());
-        warnOfIgnoredDefaults(changes, settings);
         List<ServerReply.SettingValue> shown = settings.settings().stream()
                 .filter(setting -> changes.isEmpty() || changes.containsKey(setting.name()))
                 .toList();
@@ -108,7 +107,7 @@ final class SettingsCommand extends ServiceCommand {
         }
     }
 
-    /** Returns the exit code. Scripts for 0.5.0 pass plain numbers and cannot know {@code --yes}, so they get only the warning. */
+    /** Returns the exit code. A script that passes plain numbers gets only the warning. */
     private int confirmLosses(
             Collection<SettingChange> changes, ServerReply.Settings current, UndoLimits.@Nullable Usage usage)
             throws InterruptedException {
@@ -162,22 +161,5 @@ final class SettingsCommand extends ServiceCommand {
         return known.size() < 2
                 ? null
                 : "Not every peer supports the newest semantics version: " + String.join(", ", each);
-    }
-
-    /** Before semantics version 7, an ensemble cannot store that a session timeout was set to its default. */
-    private void warnOfIgnoredDefaults(Map<String, Long> changes, ServerReply.Settings settings) {
-        if (settings.settings().stream().anyMatch(setting -> setting.name().equals("zooKeeperTimeoutMillisMax"))) {
-            return;
-        }
-        Map.of("sessionTimeoutMillisMin", 1_000L, "sessionTimeoutMillisMax", 60_000L)
-                .forEach((name, initial) -> {
-                    if (initial.equals(changes.get(name))) {
-                        environment()
-                                .console()
-                                .printError("warning: before semantics version 7, " + name + "=" + initial
-                                        + " does not apply to ZooKeeper clients; use " + (initial + 1)
-                                        + ", or raise the version and repeat this");
-                    }
-                });
     }
 }

@@ -302,8 +302,7 @@ final class SubtreeCopy {
     /**
      * Tries to write the whole copy in one transaction.
      *
-     * @return false if the copy or the old destination is too large for that transaction, or the ensemble cannot delete
-     *     subtrees
+     * @return false if the copy or the old destination is too large for that transaction
      */
     private boolean copyAtomically(boolean deleteFirst) throws InterruptedException {
         List<Operation> all = new ArrayList<>(withAcls());
@@ -322,7 +321,7 @@ final class SubtreeCopy {
             }
             throw missing;
         } catch (BadRequestException refused) {
-            if (SplitWrites.isTooLarge(refused) && all.size() > 1 || deleteFirst && Failures.isUnsupported(refused)) {
+            if (SplitWrites.isTooLarge(refused) && all.size() > 1) {
                 return false;
             }
             throw refused;
@@ -349,12 +348,7 @@ final class SubtreeCopy {
 
     private void removeOld() throws InterruptedException {
         try {
-            if (!new RecursiveDelete(target, targetService, plan.to).run()) {
-                throw refused(
-                        ErrorCode.NOT_EMPTY,
-                        plan.to,
-                        "cannot delete " + plan.to + ": other clients keep creating znodes below it");
-            }
+            new RecursiveDelete(target, targetService, plan.to).run();
         } catch (NoNodeException gone) {
             // the destination does not exist, so there is nothing to delete
         }

@@ -142,29 +142,17 @@ class CommandsIT {
     }
 
     @Test
-    void createWithParentsAlsoWorksAgainstAnOlderServer() {
-        List<String> there = new ArrayList<>(List.of("/", "/a"));
-        peer.on(ClientRequest.Create.class, request -> {
-            if (request.options() != null) {
-                return ServerReply.Refused.of(AT, ErrorCode.MALFORMED, "unknown field \"options\"");
-            }
-            String parent =
-                    request.path().substring(0, Math.max(1, request.path().lastIndexOf('/')));
-            if (there.contains(request.path()) || !there.contains(parent)) {
-                ErrorCode why = there.contains(parent) ? ErrorCode.NODE_EXISTS : ErrorCode.NO_NODE;
-                return ServerReply.Refused.at(AT, why, request.path(), request.path() + " cannot be created");
-            }
-            there.add(request.path());
-            return new ServerReply.Created(AT, ZnodePath.of(request.path()), STAT);
-        });
+    void createWithoutAParentNamesTheOption() {
+        peer.on(
+                ClientRequest.Create.class,
+                request -> ServerReply.Refused.at(
+                        AT, ErrorCode.NO_NODE, request.path(), request.path() + " cannot be created"));
 
         assertThat(run("create", "/a/b/c", "x"))
                 .isEqualTo(new CliResult(
                         1,
                         "",
                         "fluxkeeper: NO_NODE: /a/b/c cannot be created; use --parents to create missing parents\n"));
-        assertThat(run("create", "--parents", "/a/b/c", "x")).isEqualTo(new CliResult(0, "/a/b/c\n", ""));
-        assertThat(there).containsExactly("/", "/a", "/a/b", "/a/b/c");
     }
 
     @Test
@@ -523,29 +511,6 @@ class CommandsIT {
     }
 
     @Test
-    void missingParentsGetTheSameAcl() {
-        List<String> there = new ArrayList<>(List.of("/"));
-        peer.on(ClientRequest.Create.class, request -> {
-            if (request.options() != null) {
-                return ServerReply.Refused.of(AT, ErrorCode.UNIMPLEMENTED, "later");
-            }
-            if (request.path().equals("/a/b") && !there.contains("/a")) {
-                return ServerReply.Refused.at(AT, ErrorCode.NO_NODE, "/a/b", "no parent");
-            }
-            there.add(request.path());
-            return new ServerReply.Created(AT, ZnodePath.of(request.path()), STAT);
-        });
-
-        assertThat(run("create", "-p", "--acl", "auth::cdrwa,world:anyone:r", "/a/b")
-                        .code())
-                .isZero();
-
-        assertThat(peer.received(ClientRequest.Create.class))
-                .extracting(ClientRequest.Create::acl)
-                .containsOnly(List.of(new Acl(Acl.ALL, new Identity("auth", "")), new Acl(Acl.READ, Identity.ANYONE)));
-    }
-
-    @Test
     void getaclOutputIsValidSetaclInput() {
         List<Acl> acl = List.of(
                 new Acl(Acl.ALL, new Identity("digest", "anna:hash=")),
@@ -748,19 +713,6 @@ class CommandsIT {
                                 new ServerReply.PeerVersion(new PeerId(1), 2),
                                 new ServerReply.PeerVersion(new PeerId(2), 1),
                                 new ServerReply.PeerVersion(new PeerId(3), null))));
-    }
-
-    @Test
-    void historyNamesAnOlderPeerAsTheCause() {
-        peer.on(
-                ClientRequest.GetHistory.class,
-                request -> ServerReply.Refused.of(AT, ErrorCode.UNKNOWN_ROUTE, "unknown route"));
-
-        assertThat(List.of(CliResult.of(atPeer("history", "/a")), CliResult.of(atPeer("get", "--at", "1:1", "/a"))))
-                .allSatisfy(run -> {
-                    assertThat(run.err()).contains("UNIMPLEMENTED: the connected peer runs an older release");
-                    assertThat(run.code()).isEqualTo(Cli.REFUSED);
-                });
     }
 
     @Test

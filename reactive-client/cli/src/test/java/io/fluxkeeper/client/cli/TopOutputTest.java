@@ -2,12 +2,10 @@ package io.fluxkeeper.client.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientLoad;
-import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.LoadCounts;
 import io.fluxkeeper.core.protocol.LoadMeasure;
 import io.fluxkeeper.core.protocol.PathLoad;
@@ -48,16 +46,6 @@ class TopOutputTest {
                         PEER  REQ/S  READ/S  WRITE/S  REJ/S  CONN/S  BYTES/S  CLIENT  PATH
                         2     ~1.6k  ~1.6k   0        0      0       ~160k    c:2     /a/**""");
         assertThat(LoadRanking.of(peers, LoadMeasure.WRITES, 1).clients()).isEmpty();
-    }
-
-    @Test
-    void anOlderPeerIsNamedAsTheCause() {
-        assertThat(List.of(
-                        new BadRequestException(ErrorCode.UNKNOWN_ROUTE, "unknown route \"peer.load\"", null),
-                        new BadRequestException(
-                                ErrorCode.BAD_ARGUMENTS, "field 'route' must be ensemble.status", null)))
-                .extracting(PeerFailures::describe)
-                .containsOnly("this peer's version does not support the request");
     }
 
     @ParameterizedTest

@@ -2,7 +2,6 @@ package io.fluxkeeper.spring.test;
 
 import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.spring.config.ZnodePropertySource;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +26,6 @@ import reactor.core.publisher.Mono;
 record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) implements ContextCustomizer {
     private static final String NAME = "fluxkeeperEnsemble";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     EnsembleCustomizer {
         Assert.isTrue(peers > 0, "an ensemble must have 1 peer or more, not " + peers);
@@ -82,22 +80,8 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
                 FluxkeeperClient.builder()
                         .addresses(environment.getRequiredProperty("fluxkeeper.addresses"))
                         .connect(),
-                client -> upgraded(client).then(createZnodes(client)).then(readImports(client, environment)),
+                client -> createZnodes(client).then(readImports(client, environment)),
                 FluxkeeperClient::close);
-    }
-
-    /**
-     * Waits until the ensemble has raised its semantics version to the latest one. A new ensemble starts serving
-     * shortly before that happens, and until then it rejects requests that need newer features.
-     */
-    private static Mono<?> upgraded(FluxkeeperClient client) {
-        return client.admin()
-                .settings()
-                .flatMapIterable(all -> all.settings())
-                .filter(setting ->
-                        setting.name().equals(SemanticsVersion.SETTING) && setting.value() == SemanticsVersion.known())
-                .next()
-                .repeatWhenEmpty(attempts -> attempts.delayElements(POLL_INTERVAL));
     }
 
     private Mono<Void> createZnodes(FluxkeeperClient client) {

@@ -1,12 +1,11 @@
 package io.fluxkeeper.client.recipe.config;
 
+import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.Codec;
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.math.BigDecimal;
 import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -37,28 +36,19 @@ public final class Counter {
      * @param difference may be negative; an overflow fails with {@link ArithmeticException}
      */
     public Mono<Long> add(FluxkeeperClient client, long difference) {
-        Mono<Long> added = client.raw()
+        return client.raw()
                 .multi(List.of(new RecipeOperation.Add(path, difference)))
-                .map(done -> ((OperationResult.Added) done.results().get(0)).value());
-        return Fallback.choose(client, added, () -> addByUpdate(client, difference));
+                .map(done -> ((OperationResult.Added) done.results().get(0)).value())
+                .onErrorMap(BadRequestException.class, this::translate);
     }
 
-    /** Decodes a {@code BigDecimal}, because decoding a {@code Long} would drop a fraction. */
-    private Mono<Long> addByUpdate(FluxkeeperClient client, long difference) {
-        return Setting.of(path.value(), BigDecimal.class)
-                .update(
-                        client.withCodec(Codec.json()),
-                        BigDecimal.ZERO,
-                        now -> BigDecimal.valueOf(Math.addExact(exact(now), difference)))
-                .map(BigDecimal::longValueExact);
-    }
-
-    private long exact(BigDecimal stored) {
-        try {
-            return stored.longValueExact();
-        } catch (ArithmeticException inexact) {
-            throw new InvalidSettingException(path.value(), "is not a 64-bit integer", inexact);
+    /** The service has one error code for a bad request and for a bad stored value, so only its message tells them apart. */
+    private Throwable translate(BadRequestException rejected) {
+        String message = String.valueOf(rejected.getMessage());
+        if (message.endsWith("must be a decimal 64-bit integer")) {
+            return new InvalidSettingException(path.value(), "is not a 64-bit integer", rejected);
         }
+        return message.endsWith("would overflow 64 bits") ? new ArithmeticException(message) : rejected;
     }
 
     public Mono<Long> get(FluxkeeperClient client) {

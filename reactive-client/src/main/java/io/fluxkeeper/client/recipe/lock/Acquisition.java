@@ -5,7 +5,6 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.call.Retries;
-import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.support.FatalErrors;
@@ -17,8 +16,6 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,10 +46,6 @@ final class Acquisition implements Subscription {
     /** The waits for a session, a valid lease or the end of a pause. */
     private final Disposable.Composite waiting = Disposables.composite();
 
-    /** The lock paths at which a Curator node was found ahead in the queue. */
-    private final Set<ZnodePath> withCurator = ConcurrentHashMap.newKeySet();
-
-    private volatile boolean assembled;
     private boolean requested;
     private boolean ended;
 
@@ -151,32 +144,9 @@ final class Acquisition implements Subscription {
     }
 
     private void contend(SessionId session) {
-        boolean noWait =
-                spec.isTryLock() && !isAssembled() && !TryLocks.of(client).isMissing();
-        if (noWait || !spec.isTryLock()) {
-            enqueue(session, noWait);
-            return;
-        }
-        await(
-                TryLocks.isBusy(client, spec),
-                busy -> {
-                    if (busy) {
-                        fail(timeoutError(Duration.ZERO));
-                    } else {
-                        enqueue(session, false);
-                    }
-                },
-                this::fail);
-    }
-
-    private boolean isAssembled() {
-        return assembled || Fallback.isNeeded(client);
-    }
-
-    private void enqueue(SessionId session, boolean noWait) {
         Contention next;
         try {
-            next = new Contention(LeaseTimer.of(client.inSession(session), session, spec.notice()), noWait);
+            next = new Contention(LeaseTimer.of(client.inSession(session), session, spec.notice()));
         } catch (IllegalArgumentException noticeTooLong) {
             fail(noticeTooLong);
             return;
@@ -196,11 +166,9 @@ final class Acquisition implements Subscription {
         private final LockAttempt attempt;
         private @Nullable Grant grant;
 
-        Contention(LeaseTimer timer, boolean noWait) {
+        Contention(LeaseTimer timer) {
             this.timer = timer;
-            this.attempt = isAssembled()
-                    ? new AssembledLock(client, spec, timer, withCurator, this)
-                    : new ServiceLock(spec, timer, noWait, this);
+            this.attempt = new LockAttempt(spec, timer, this);
         }
 
         @Override
@@ -255,16 +223,13 @@ final class Acquisition implements Subscription {
                 held.lose();
             } else if (waited) {
                 OwnZnodes.inBackground(attempt.release());
-                retry(attempt, failure);
+                retry(failure);
             }
         }
     }
 
-    private void retry(LockAttempt last, @Nullable Throwable failure) {
+    private void retry(@Nullable Throwable failure) {
         if (failure == null || failure instanceof SessionExpiredException) {
-            begin();
-        } else if (last instanceof ServiceLock && Fallback.features(client).fallsBackAfter(failure)) {
-            assembled = true;
             begin();
         } else if (spec.isTryLock() || !Retries.isTransient(failure)) {
             fail(failure);

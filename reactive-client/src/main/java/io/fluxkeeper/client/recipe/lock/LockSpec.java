@@ -76,7 +76,7 @@ public final class LockSpec {
     }
 
     /** Maximum lock nodes per acquisition. One multi creates them all, and every fenced write checks them all. */
-    static final int NODES_MAX = RecipeOperation.Lock.NODES_MAX;
+    private static final int NODES_MAX = RecipeOperation.Lock.NODES_MAX;
 
     private static LockSpec of(Target part) {
         return new LockSpec(List.of(part), null, null, null, false);

@@ -108,12 +108,6 @@ final class Registration {
             gone = true;
             onChange.run();
         });
-        if (grants.arePersistent()) {
-            // An assigner of an earlier release does not remove the grants of this worker's predecessors.
-            following.add(grantDirectory
-                    .sweep()
-                    .subscribe(null, failure -> executor.execute(() -> onFailure.accept(failure))));
-        }
         byte[] data = new WorkerAssignment(worker.name(), weight, NONE, NONE).data();
         following.add(grantDirectory
                 .isQuotaTight(partitions)

@@ -70,7 +70,7 @@ public final class SharedQueue<T> {
     }
 
     /**
-     * Sets the maximum number of elements, including failed ones; 10,000 by default. Below semantics version 7, each concurrent put may exceed it by one element.
+     * Sets the maximum number of elements, including failed ones; 10,000 by default.
      */
     public SharedQueue<T> capacity(int most) {
         if (most < 1) {
@@ -134,7 +134,7 @@ public final class SharedQueue<T> {
 
     /**
      * Adds a put to a transaction, and returns the builder. In {@link Delivery#onCommit}, this queues a job's successor exactly
-     * once. A full queue makes that commit wait, and fails any other transaction with {@code QUOTA_EXCEEDED}. Requires semantics version 7.
+     * once. A full queue makes that commit wait, and fails any other transaction with {@code QUOTA_EXCEEDED}.
      *
      * <pre>{@code order.onCommit(multi -> invoices.put(multi, invoice))}</pre>
      */

@@ -10,9 +10,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import org.slf4j.LoggerFactory;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
@@ -23,24 +21,18 @@ public final class OwnZnodes {
 
     private OwnZnodes() {}
 
-    /** After a write with an unknown outcome, lists the children that it has created, which it recognizes by their unique data. */
-    public static Mono<List<Found>> find(FluxkeeperClient session, List<ZnodePath> directories, byte[] data) {
-        String what = "recovering a request for " + directories.get(0);
-        Mono<List<Found>> found = Flux.fromIterable(directories)
-                .concatMap(directory -> Children.of(session, directory)
-                        .next()
-                        .flatMapIterable(children -> children)
-                        .filter(child -> Arrays.equals(data, child.data()))
-                        .map(child -> new Found(
-                                directory.child(child.name()), child.stat().czxid())))
-                .collectList();
-        return WriteBarrier.of(session, what).then(found);
+    /** After a write with an unknown outcome, emits the zxid of the child that it has created, which has its unique data. Empty if there is none. */
+    static Mono<Zxid> find(FluxkeeperClient session, ZnodePath directory, byte[] data) {
+        return WriteBarrier.of(session, "recovering a request for " + directory)
+                .then(Children.of(session, directory).next())
+                .flatMapIterable(children -> children)
+                .filter(child -> Arrays.equals(data, child.data()))
+                .map(child -> child.stat().czxid())
+                .next();
     }
 
-    public record Found(ZnodePath path, Zxid created) {}
-
     /** Retries a write until the client has sent it. */
-    public static Retry untilAccepted() {
+    private static Retry untilAccepted() {
         return RandomSource.backoff(Long.MAX_VALUE, RETRY_MIN)
                 .maxBackoff(RETRY_MAX)
                 .filter(RetryableException.class::isInstance);

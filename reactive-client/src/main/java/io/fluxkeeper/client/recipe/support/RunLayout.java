@@ -87,12 +87,8 @@ public record RunLayout(ZnodePath run) {
         return results() + "/" + task;
     }
 
-    /** The partitions with which workers of older releases divide the pages. */
+    /** The partitions that a stored run has if workers of an earlier release have begun it without a queue. */
     public String pages() {
         return run.child(PAGES).value();
-    }
-
-    public ZnodePath olderWorkers() {
-        return run.child(PAGES).child("workers");
     }
 }

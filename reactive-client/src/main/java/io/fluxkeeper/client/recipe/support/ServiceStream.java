@@ -49,10 +49,8 @@ public final class ServiceStream {
 
     private Mono<Zxid> recover(ZnodePath directory, byte[] data, OutcomeUnknownException unknown) {
         owner.onDelayed(unknown);
-        return OwnZnodes.find(session, List.of(directory), data)
-                .flatMap(found -> found.isEmpty()
-                        ? Mono.error(unknown)
-                        : Mono.just(found.get(0).created()))
+        return OwnZnodes.find(session, directory, data)
+                .switchIfEmpty(Mono.error(unknown))
                 .doOnNext(channel::resume);
     }
 

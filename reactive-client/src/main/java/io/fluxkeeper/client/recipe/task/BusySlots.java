@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.task;
 
+import io.fluxkeeper.client.recipe.work.WorkQueue;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,11 +33,12 @@ final class BusySlots {
     }
 
     /** Completes after the warning. */
-    Mono<Void> monitor(Run run, Mono<Boolean> tasksWait) {
+    Mono<Void> monitor(Run run) {
         return Mono.fromSupplier(starts::get)
                 .delayElement(CHECK_INTERVAL)
                 .filter(before -> !warned && before == starts.get() && running.get() >= slots)
-                .filterWhen(busy -> tasksWait.onErrorReturn(false))
+                .filterWhen(busy ->
+                        WorkQueue.hasUnclaimed(run.client(), run.queue()).onErrorReturn(false))
                 .doOnNext(busy -> {
                     warned = true;
                     LOG.warn(

@@ -2,12 +2,10 @@ package io.fluxkeeper.client.recipe.task;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.call.Retries;
-import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Share;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.OwnerData;
@@ -17,6 +15,7 @@ import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.RunLayout;
 import io.fluxkeeper.client.recipe.work.DeadLetters;
 import io.fluxkeeper.client.recipe.work.WorkQueue;
+import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.QueueLayout;
@@ -44,7 +43,7 @@ import reactor.core.publisher.Mono;
 /**
  * Reads a submitted run. Its outcomes are in the page states, except while it is on its queue.
  *
- * @param submitted the transaction that created the plan
+ * @param submitted the transaction that created the plan, which tells a run from its successor
  * @param over whether the outcomes of the queue have been copied to the page states
  */
 record Run(FluxkeeperClient client, RunLayout layout, Plan plan, Zxid submitted, boolean over) {
@@ -193,7 +192,7 @@ record Run(FluxkeeperClient client, RunLayout layout, Plan plan, Zxid submitted,
         });
     }
 
-    /** The list lacks results that do not fit one reply, and is empty if the peer is too old for the request. */
+    /** The list lacks results that do not fit one reply, and is empty if the request is too large for the peer. */
     private Mono<List<ReadResult>> readTogether(List<Integer> tasks) {
         List<ReadOperation> reads = tasks.stream()
                 .<ReadOperation>map(task -> new ReadOperation.Get(ZnodePath.of(layout.result(task))))
@@ -201,13 +200,13 @@ record Run(FluxkeeperClient client, RunLayout layout, Plan plan, Zxid submitted,
         return client.raw()
                 .multiRead(reads)
                 .map(ServerReply.ManyRead::results)
-                .onErrorReturn(BadRequestException.class, List.of());
+                .onErrorReturn(SplitWrites::isTooLarge, List.of());
     }
 
     /** Streams the workers, each with the pages of the tasks that it is running. */
     Flux<List<Share>> shares() {
         if (plan.queue() == null) {
-            return Partitions.of(layout.pages(), plan.pages()).shares(client);
+            return Flux.just(List.of());
         }
         return Flux.combineLatest(
                         Children.of(client, queue().consumers()), Children.of(client, queue().claims()), this::shares)

@@ -3,7 +3,7 @@ package io.fluxkeeper.client.recipe.task;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NodeExistsException;
-import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.Outcome;
 import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.support.Children;
@@ -18,7 +18,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.Avoidance;
 import io.fluxkeeper.core.layout.ElementName;
 import io.fluxkeeper.core.layout.QueueLayout;
-import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodeData;
@@ -31,7 +31,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Moves a run onto its queue. Every release submits a run as pages of inputs, so that any release can work on it. The
+ * Moves a run onto its queue. A run is submitted as pages of inputs, which takes few writes. The
  * first worker creates the queue with one element, whose work is to add the unfinished tasks. If that worker dies, another continues.
  */
 final class RunLoader {
@@ -55,40 +55,31 @@ final class RunLoader {
     }
 
     /**
-     * Creates the queue. The caller learns of that from the changed plan, so this completes only if the run must stay on its
-     * pages, because a client of 0.4.0 or earlier has submitted it or has worked on it, or because an ACL forbids the move,
-     * which needs more permissions than the pages do.
+     * Creates the queue. Never completes, because the caller learns of the queue from the changed plan.
+     *
+     * <p>Workers of earlier releases may have begun the run without a queue. Deleting their partitions in the same transaction
+     * invalidates their fences, so the page states that the loader reads are final.
      */
     Mono<Void> createQueue() {
-        // Later releases create the page states in the same transaction as the plan.
-        Mono<Boolean> olderSubmitter =
-                client.at(layout.states()).stat().map(states -> !states.pzxid().equals(run.submitted()));
-        return RetryPolicy.acrossSessions(
-                client,
-                "starting the run " + layout.run(),
-                (session, id) -> olderSubmitter
-                        .defaultIfEmpty(false)
-                        .flatMap(older -> older ? Mono.empty() : createUnlessOnPages()));
+        String what = "starting the run " + layout.run();
+        Mono<Outcome> move = client.when(Condition.exists(layout.pages()))
+                .then(multi -> addQueue(multi).deleteSubtree(layout.pages(), true))
+                .otherwise(this::addQueue)
+                .run()
+                .retryWhen(QuotaWait.of(what))
+                .onErrorComplete(NodeExistsException.class); // another worker was faster
+        return RetryPolicy.acrossSessions(client, what, (session, id) -> move).then(Mono.never());
     }
 
-    private Mono<Void> createUnlessOnPages() {
-        MultiBuilder multi = client.multi().check(layout.inputs(plan.id()), Operation.ANY_VERSION);
-        multi.create(queue.path().value(), null, CreateMode.PERSISTENT);
-        multi.create(layout.pages(), null, CreateMode.PERSISTENT)
-                .delete(layout.pages(), Operation.ANY_VERSION)
+    private MultiBuilder addQueue(MultiBuilder multi) {
+        multi.check(layout.inputs(plan.id()), Operation.ANY_VERSION)
+                .create(queue.path().value(), null, CreateMode.PERSISTENT)
                 .set(layout.plan(), Plan.JSON.write(plan.onQueue()));
         for (ZnodePath directory :
                 List.of(queue.ready(), queue.delayed(), queue.claims(), queue.failed(), queue.consumers())) {
             multi.create(directory.value(), null, CreateMode.PERSISTENT);
         }
-        return multi.create(queue.ready().child(RunLayout.LOADER).value(), "0", CreateMode.PERSISTENT)
-                .run()
-                .retryWhen(QuotaWait.of("starting the run " + layout.run()))
-                .onErrorComplete(failure -> failure instanceof NodeExistsException faster
-                        && queue.path().value().equals(faster.path()))
-                .then(Mono.<Void>never())
-                .onErrorComplete(failure -> failure instanceof NodeExistsException
-                        || failure instanceof RefusedException refused && refused.code() == ErrorCode.NO_AUTH);
+        return multi.create(queue.ready().child(RunLayout.LOADER).value(), "0", CreateMode.PERSISTENT);
     }
 
     /** Adds the tasks from the loader's position on. Each transaction also advances that position. */
@@ -130,7 +121,7 @@ final class RunLoader {
                         PAGES_AT_ONCE);
     }
 
-    /** Carries over the failures that older workers have recorded. */
+    /** Carries over the failures that the page state records. */
     private Addition addition(int task, byte[] input, PageState state) {
         String name = RunLayout.element(task);
         String reason = state.failed().get(task);

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Records a finished run in its page states, where every release reads it, and reopens it. A lock keeps the two apart. */
+/** Records a finished run in its page states, and reopens it. A lock keeps the two apart. */
 record RunSummary(Run run) {
     private static final String REMOVED = "the task was deleted from the run's queue";
     private static final int WRITES_AT_ONCE = 16;

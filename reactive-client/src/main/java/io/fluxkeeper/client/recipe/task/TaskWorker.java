@@ -1,16 +1,13 @@
 package io.fluxkeeper.client.recipe.task;
 
 import io.fluxkeeper.client.recipe.lock.Fence;
-import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.RunLayout;
-import io.fluxkeeper.client.recipe.work.BackPressure;
 import io.fluxkeeper.client.recipe.work.ConsumerSpec;
 import io.fluxkeeper.client.recipe.work.FailingJobs;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
 import io.fluxkeeper.client.recipe.work.RetryRules;
-import io.fluxkeeper.client.recipe.work.WorkQueue;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.protocol.Operation;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,7 +29,6 @@ final class TaskWorker<I, R> {
 
     private final BusySlots slots;
     private final FailingJobs failing = new FailingJobs();
-    private final BackPressure backPressure = new BackPressure();
 
     /** Positive while this worker takes tasks. */
     private final AtomicInteger consuming = new AtomicInteger();
@@ -56,7 +52,7 @@ final class TaskWorker<I, R> {
     /** Completes when the run is over, or this worker has drained. */
     Mono<Void> work(Run run, RetryRules rules) {
         if (run.plan().queue() == null) {
-            return new RunLoader(run).createQueue().then(Mono.defer(() -> workOnPages(run, rules)));
+            return new RunLoader(run).createQueue();
         }
         Mono<Boolean> ended = Mono.defer(() -> draining ? Mono.just(true) : new RunSummary(run).close());
         return run.over()
@@ -87,7 +83,6 @@ final class TaskWorker<I, R> {
         consumer.drainWhen(drain.asMono());
         return whileConsuming(
                 run,
-                WorkQueue.hasUnclaimed(run.client(), run.queue()),
                 consumer.<Void>run(claim -> claim.name().equals(RunLayout.LOADER)
                         ? new RunLoader(run).load(claim, new InputPages<>(run, inputs))
                         : consumer.attempt(
@@ -103,36 +98,15 @@ final class TaskWorker<I, R> {
                                 logged -> {})));
     }
 
-    private Mono<Void> workOnPages(Run run, RetryRules rules) {
-        int concurrency = ConsumerSpec.concurrencyOf(worker);
-        Flux<Void> pages = Partitions.of(run.layout().pages(), run.plan().pages())
-                .work(
-                        run.client(),
-                        worker.concurrency(concurrency).drainWhen(drain.asMono()),
-                        page -> new PageRunner(run, rules, this, page, failing, backPressure)
-                                .run(new InputPages<>(run, inputs)));
-        // A finished page stays idle, so the worker joins anew when retryFailed has reopened tasks.
-        AtomicInteger failed = new AtomicInteger(Integer.MAX_VALUE);
-        Mono<Boolean> tasksWait =
-                run.progress().next().map(now -> now.tasks() - now.done() - now.failed() > concurrency);
-        return whileConsuming(
-                run,
-                tasksWait,
-                run.progress()
-                        .filter(now -> failed.getAndSet(now.failed()) > now.failed() || now.isOver())
-                        .switchMap(now -> now.isOver() ? Mono.just(now) : pages.then(Mono.just(now)))
-                        .take(1));
-    }
-
-    private Mono<Void> whileConsuming(Run run, Mono<Boolean> tasksWait, Flux<?> tasks) {
-        Mono<Void> monitor = ConsumerSpec.hasLimit(worker) ? Mono.empty() : slots.monitor(run, tasksWait);
+    private Mono<Void> whileConsuming(Run run, Flux<?> tasks) {
+        Mono<Void> monitor = ConsumerSpec.hasLimit(worker) ? Mono.empty() : slots.monitor(run);
         Mono<Void> monitored = Mono.using(monitor::subscribe, monitoring -> tasks.then(), Disposable::dispose);
         return Mono.using(consuming::incrementAndGet, count -> monitored, count -> consuming.decrementAndGet());
     }
 
     /** Makes one attempt, and emits the write that records its result. */
     @SuppressWarnings("NullAway") // the input is null only if null was submitted
-    Mono<Operation> execute(Run run, int task, byte @Nullable [] data, int failures, Fence fence) {
+    private Mono<Operation> execute(Run run, int task, byte @Nullable [] data, int failures, Fence fence) {
         return new InputPages<>(run, inputs)
                 .decode(task, data)
                 .flatMap(input -> Mono.<R>from(

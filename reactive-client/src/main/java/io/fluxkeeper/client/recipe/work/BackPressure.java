@@ -13,7 +13,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /** How the jobs of one consumer wait for room in a queue or a quota. They wait until they are cancelled. Thread-safe. */
-public final class BackPressure {
+final class BackPressure {
     private static final Logger LOG = LoggerFactory.getLogger(QueueConsumer.class);
 
     private static final Duration COMMIT_PAUSE_MIN = Duration.ofMillis(50);
@@ -27,7 +27,7 @@ public final class BackPressure {
     private final AtomicLong nextWarningMillis = new AtomicLong(Long.MIN_VALUE);
 
     /** Whether work has failed because a queue or a quota is full. */
-    public static boolean isCauseOf(Throwable failure) {
+    static boolean isCauseOf(Throwable failure) {
         return JobFailures.hasCause(
                 failure, cause -> cause instanceof QueueFullException || QuotaWait.isExceeded(cause));
     }
@@ -38,7 +38,7 @@ public final class BackPressure {
      * @param mayWait selects the rejections that this retry handles
      * @param lost fails when the wait must end. It does not cancel a commit that is in flight
      */
-    public Retry ofCommit(Object job, Predicate<Throwable> mayWait, Mono<Void> lost) {
+    Retry ofCommit(Object job, Predicate<Throwable> mayWait, Mono<Void> lost) {
         return Retry.from(failures -> failures.concatMap(failed -> {
             Throwable full = failed.failure();
             if (!QuotaWait.isExceeded(full) || !mayWait.test(full)) {
@@ -53,12 +53,12 @@ public final class BackPressure {
     }
 
     /** Completes when work that has found no room may run again. It ignores {@code retryDelay}, which may be zero. */
-    public Mono<Void> beforeRestart(Object job, Throwable full, long starts) {
+    Mono<Void> beforeRestart(Object job, Throwable full, long starts) {
         return pause(job, full, RetryRules.doubled(RetryRules.USUAL_DELAY, starts - 1, RetryRules.GROWN_DELAY_MAX));
     }
 
     private Mono<Void> pause(Object job, Throwable full, long millis) {
-        long now = AssembledQueue.nowMillis();
+        long now = WorkQueue.nowMillis();
         long next = nextWarningMillis.get();
         if (now >= next && nextWarningMillis.compareAndSet(next, now + WARNING_INTERVAL.toMillis())) {
             LOG.warn("{} is waiting for room, which costs no attempt: {}", job, full.getMessage());

@@ -47,19 +47,9 @@ public final class Claim {
         }
     }
 
-    /** The operations that depend on how the claim was made. */
-    interface Terms {
-        /** The operations that succeed only while this claim is held. */
-        List<Operation> checks();
-
-        /** The operations that end the claim, and fail with {@code NO_NODE} if it is gone; empty if it is known to be gone. */
-        Mono<List<Operation>> ending(RecipeOperation.Finish finish);
-    }
-
     private final ClaimSource source;
     private final RecipeItem.Claimed element;
     private final ZnodePath path;
-    private final Terms terms;
     private final Sinks.Empty<Void> revoked = Sinks.empty();
     private final Sinks.Empty<Void> ended = Sinks.empty();
 
@@ -78,11 +68,10 @@ public final class Claim {
     private volatile @Nullable Operation result;
     private volatile Mono<Void> beforeEnd = Mono.empty();
 
-    Claim(ClaimSource source, RecipeItem.Claimed element, Terms terms) {
+    Claim(ClaimSource source, RecipeItem.Claimed element) {
         this.source = source;
         this.element = element;
         this.path = source.spec.queue().ready().child(element.element());
-        this.terms = terms;
         this.threads = isRedelivered() ? new WorkThreads() : null;
         this.attempt = newAttempt();
     }
@@ -90,10 +79,11 @@ public final class Claim {
     private Attempt newAttempt() {
         String description = "the element " + path;
         CommitWrites writes = new CommitWrites(path);
+        Operation held = new RecipeOperation.Held(source.spec.queue().claims().child(name()), element.token());
         return new Attempt(
                 new WorkScope(description, source.lease),
                 writes,
-                Fence.ofClaim(source.session, description, element.token(), terms.checks(), writes::add));
+                Fence.ofClaim(source.session, description, element.token(), List.of(held), writes::add));
     }
 
     /** Lets work that has failed run again, without the commit writes that it has added. */
@@ -257,9 +247,7 @@ public final class Claim {
     private Mono<Void> finish(Disposition outcome, long delayMillis, long avoidMillis, @Nullable String reason) {
         RecipeOperation.Finish finish = new RecipeOperation.Finish(
                 source.spec.queue().path(), name(), element.token(), outcome, delayMillis, avoidMillis, reason);
-        Mono<Void> once = Mono.defer(() -> terms.ending(finish))
-                .switchIfEmpty(Mono.error(Lost::new))
-                .flatMap(ending -> commit(ending, outcome));
+        Mono<Void> once = Mono.defer(() -> commit(finish));
         return settled()
                 .then(once)
                 .onErrorResume(first -> recover(first, once, outcome))
@@ -282,9 +270,9 @@ public final class Claim {
                 .onErrorMap(OwnZnodes::isSessionOver, over -> new Lost());
     }
 
-    private Mono<Void> commit(List<Operation> ending, Disposition outcome) {
-        MultiBuilder multi = source.session.multi().addAll(ending);
-        if (outcome == Disposition.DONE) {
+    private Mono<Void> commit(RecipeOperation.Finish finish) {
+        MultiBuilder multi = source.session.multi().addAll(List.of(finish));
+        if (finish.outcome() == Disposition.DONE) {
             Operation last = result;
             attempt.commitWrites().addTo(multi).addAll(last == null ? List.of() : List.of(last));
         }
@@ -292,9 +280,8 @@ public final class Claim {
                 .then()
                 .onErrorMap(
                         NoNodeException.class,
-                        missing -> Objects.requireNonNullElse(missing.failedOperation(), 0) < ending.size()
-                                ? new Lost()
-                                : missing);
+                        missing ->
+                                Objects.requireNonNullElse(missing.failedOperation(), 0) == 0 ? new Lost() : missing);
     }
 
     /** Whether repeating the transaction can succeed. Repeating is safe, because a claim ends only once. */

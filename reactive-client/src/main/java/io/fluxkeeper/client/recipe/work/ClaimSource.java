@@ -1,42 +1,54 @@
 package io.fluxkeeper.client.recipe.work;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.call.Retries;
-import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
+import io.fluxkeeper.client.recipe.support.OwnZnodes;
+import io.fluxkeeper.client.recipe.support.OwnerData;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.support.ServiceStream;
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.NullableBytes;
+import io.fluxkeeper.core.protocol.ClaimId;
+import io.fluxkeeper.core.protocol.RecipeItem;
 import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.RecipeRequest;
+import io.fluxkeeper.core.protocol.WriteStamp;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
-/**
- * One registration of a consumer, in one session: claims an element for each unit of demand. {@link ServiceClaims} and
- * its fallback {@link AssembledClaims} differ only below this class. Thread-safe.
- */
-abstract class ClaimSource {
+/** One registration of a consumer, in one session: a {@code consume} stream that claims an element for each unit of demand. Thread-safe. */
+final class ClaimSource implements ServiceStream.Owner {
     final ConsumerSpec spec;
     final LeaseTimer lease;
     final FluxkeeperClient session;
-    final FluxSink<Claim> sink;
+    private final FluxSink<Claim> sink;
+    private final byte[] data;
+    private final ServiceStream stream;
 
     // Guarded by this object's monitor. A cancellation can drop an emitted claim, so both stages are tracked.
     private final Set<Claim> emitted = new LinkedHashSet<>();
     private final Set<Claim> begun = new LinkedHashSet<>();
     private boolean closed;
 
-    ClaimSource(ConsumerSpec spec, LeaseTimer lease, FluxSink<Claim> sink) {
+    private ClaimSource(ConsumerSpec spec, LeaseTimer lease, FluxSink<Claim> sink) {
         this.spec = spec;
         this.lease = lease;
         this.session = lease.client();
         this.sink = sink;
+        this.data = OwnerData.newFor(spec.name());
+        this.stream = new ServiceStream(lease, this);
     }
 
     /** Streams the claims of a consumer, across sessions and outages. The demand must be bounded. */
@@ -47,70 +59,88 @@ abstract class ClaimSource {
     }
 
     private static Flux<Claim> inSession(LeaseTimer lease, ConsumerSpec spec) {
-        FluxkeeperClient client = lease.client();
-        Mono<?> probe = client.raw()
-                .multi(List.of(new RecipeOperation.Leave(spec.queue().path(), Zxid.ZERO, List.of())));
-
-        Flux<Claim> assembled = Flux.create(sink -> new AssembledClaims(
-                        spec,
-                        lease,
-                        sink,
-                        Fallback.isNeeded(client) ? Fallback.awaitUpgrade(client, probe) : Mono.never())
-                .open());
-        Flux<Claim> served = Flux.create(sink -> new ServiceClaims(spec, lease, sink).open());
-
-        return (Fallback.isNeeded(client)
-                        ? assembled
-                        : served.onErrorResume(Fallback.features(client)::fallsBackAfter, rejected -> assembled))
+        return Flux.<Claim>create(sink -> new ClaimSource(spec, lease, sink).open())
                 .onErrorMap(SessionExpiredException.class, expired -> new Claim.Lost());
     }
 
-    final void open() {
-        sink.onRequest(claims -> request(Math.toIntExact(claims)));
+    private void open() {
+        sink.onRequest(claims -> stream.request(Math.toIntExact(claims)));
         sink.onDispose(this::close);
-        start(Context.of(sink.contextView()));
+        stream.start(spec.queue().consumers(), data, Context.of(sink.contextView()));
     }
 
-    abstract void start(Context context);
-
-    abstract void request(int claims);
-
-    /** Removes the registration, and releases every claim except those that are in use. */
-    abstract void stop(List<Claim> unused, List<Claim> inUse);
-
-    /** Returns false if this source is closed. */
-    final boolean emit(Claim claim) {
+    private void emit(Claim claim) {
         synchronized (this) {
             if (closed) {
-                return false;
+                return;
             }
             emitted.add(claim);
         }
         sink.next(claim);
-        return true;
     }
 
-    final synchronized boolean begin(Claim claim) {
+    synchronized boolean begin(Claim claim) {
         return emitted.remove(claim) && begun.add(claim);
     }
 
-    final synchronized void ended(Claim claim) {
+    synchronized void ended(Claim claim) {
         begun.remove(claim);
     }
 
-    final synchronized List<Claim> held() {
+    private synchronized List<Claim> held() {
         return Stream.concat(emitted.stream(), begun.stream()).toList();
     }
 
+    /** Removes the registration, and releases every claim except those that are in use. */
     private void close() {
-        List<Claim> unused;
         List<Claim> inUse;
         synchronized (this) {
             closed = true;
-            unused = List.copyOf(emitted);
             inUse = List.copyOf(begun);
             emitted.clear();
         }
-        stop(unused, inUse);
+        OwnZnodes.inBackground(stream.remove(
+                token -> List.of(new RecipeOperation.Leave(spec.queue().path(), token, idsOf(inUse)))));
+    }
+
+    @Override
+    public RecipeRequest request(@Nullable WriteStamp stamp, @Nullable SessionId id, @Nullable Zxid token) {
+        return new RecipeRequest.Consume(
+                session.root().resolve(spec.queue().path()),
+                NullableBytes.of(stamp == null ? null : data),
+                spec.untilEmpty(),
+                idsOf(held()),
+                stamp,
+                id,
+                token);
+    }
+
+    @Override
+    public void onItem(RecipeItem item) {
+        if (item instanceof RecipeItem.Claimed claimed) {
+            emit(new Claim(this, claimed));
+        }
+    }
+
+    @Override
+    public void onEnd(@Nullable Throwable failure) {
+        if (failure == null) {
+            sink.complete();
+            return;
+        }
+        Throwable relative = ClientInternals.relativeError(session, failure);
+        if (relative instanceof NoNodeException gone) {
+            // Either one claim was deleted, or the whole queue was deleted or restored from a backup.
+            String claims = spec.queue().claims() + "/";
+            String path = String.valueOf(gone.path());
+            held().stream()
+                    .filter(claim -> !path.startsWith(claims) || path.equals(claims + claim.name()))
+                    .forEach(Claim::revoke);
+        }
+        sink.error(relative);
+    }
+
+    private static List<ClaimId> idsOf(List<Claim> claims) {
+        return claims.stream().map(Claim::id).toList();
     }
 }

@@ -44,7 +44,7 @@ final class CrashGuard {
     /** An element's first start is not recorded, so that healthy elements cost no write. */
     private static final int UNRECORDED_STARTS = 1;
 
-    /** Consumers of 0.6.0 read a count only if it has these further fields. */
+    /** The stored form of a count has two more fields, which are ignored. */
     private static final String COUNT_SUFFIX = " 0 SHARED";
 
     private static final Pattern COUNT = Pattern.compile("(\\d{1,2}) .*");

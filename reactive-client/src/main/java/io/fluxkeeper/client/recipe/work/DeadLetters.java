@@ -6,11 +6,13 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.ZnodeHandle;
 import io.fluxkeeper.client.recipe.queue.FailedElement;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.core.layout.ElementName;
 import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,9 +159,22 @@ public record DeadLetters(FluxkeeperClient client, QueueLayout queue) {
                 .then();
     }
 
+    /** Emits the spec of a ready element that sorts last among those of its priority. */
     private Mono<CreateSpec> numbered(FailedElement element) {
-        return AssembledQueue.numbered(client, queue.ready(), ElementName.prefix(ElementName.priority(element.name())))
-                .map(spec -> spec.data(element.data()));
+        ZnodeHandle ready = client.at(queue.ready().value());
+        String path = queue.ready()
+                .child(ElementName.prefix(ElementName.priority(element.name())))
+                .value();
+        return ready.stat()
+                .filter(QueueLayout::needsLongNumbers)
+                // A failure to mark the directory is ignored, because the next put marks it.
+                .delayUntil(stat -> stat.dataLength() == 0
+                        ? ready.set(QueueLayout.LONG_NUMBERS).onErrorComplete()
+                        : Mono.empty())
+                .map(stat ->
+                        CreateSpec.of(path + QueueLayout.LONG_NUMBER_PREFIX).withLongNumber())
+                .defaultIfEmpty(CreateSpec.of(path))
+                .map(spec -> spec.mode(CreateMode.PERSISTENT_SEQUENTIAL).data(element.data()));
     }
 
     private Mono<Boolean> remove(FailedElement element, UnaryOperator<MultiBuilder> more) {

@@ -30,7 +30,7 @@ public final class FailingJobs {
     private boolean logged;
     private boolean partial;
 
-    public synchronized void succeeded(String job) {
+    synchronized void succeeded(String job) {
         if (!failedMillis.isEmpty()) {
             failedMillis.remove(job);
             partial = true;
@@ -38,7 +38,7 @@ public final class FailingJobs {
     }
 
     /** Records that a job has forbidden its retry. */
-    public synchronized void gaveUp(String job) {
+    synchronized void gaveUp(String job) {
         failedMillis.remove(job);
     }
 
@@ -48,8 +48,8 @@ public final class FailingJobs {
      *
      * @param failures the job's failed attempts, including this one
      */
-    public synchronized long failed(String job, RetryRules rules, int failures) {
-        long now = AssembledQueue.nowMillis();
+    synchronized long failed(String job, RetryRules rules, int failures) {
+        long now = WorkQueue.nowMillis();
         forgetOldest(now);
         if (failedMillis.isEmpty()) {
             logged = false;

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Describes, logs and counts the failed attempts of one queue or run. */
-public record JobFailures(FluxkeeperClient client, ZnodePath recipe, RetryRules rules) {
+record JobFailures(FluxkeeperClient client, ZnodePath recipe, RetryRules rules) {
     /** Applications know these messages under the consumer's name. */
     private static final Logger LOG = LoggerFactory.getLogger(QueueConsumer.class);
 
@@ -21,11 +21,11 @@ public record JobFailures(FluxkeeperClient client, ZnodePath recipe, RetryRules 
     private static final String CAUSED_BY = "; caused by ";
 
     /** Whether the job must be set aside after this failure. */
-    public boolean isLast(int failures, Throwable why) {
+    boolean isLast(int failures, Throwable why) {
         return failures >= rules.attempts() || forbidsRetry(why);
     }
 
-    public static boolean forbidsRetry(Throwable why) {
+    static boolean forbidsRetry(Throwable why) {
         return hasCause(why, DoNotRetryException.class::isInstance);
     }
 
@@ -45,7 +45,7 @@ public record JobFailures(FluxkeeperClient client, ZnodePath recipe, RetryRules 
      *
      * @param failures the number of failed attempts, including this one
      */
-    public String report(Object job, int failures, Throwable why) {
+    String report(Object job, int failures, Throwable why) {
         String reason = describe(why);
         boolean last = isLast(failures, why);
         LOG.warn(
@@ -60,7 +60,7 @@ public record JobFailures(FluxkeeperClient client, ZnodePath recipe, RetryRules 
      *
      * @param kind "task" or "element"
      */
-    public String reportCrashes(Object job, String kind, int starts) {
+    String reportCrashes(Object job, String kind, int starts) {
         String reason = "the " + kind + " was started " + starts + " times but never finished";
         LOG.warn("{} is set aside, because it may be crashing its workers: {}", job, reason);
         RecipeMeters.of(client).jobFailed(recipe, true);

@@ -19,7 +19,6 @@ final class QueueBacklog {
     static Mono<RecipeMeters.Backlog> of(FluxkeeperClient client, QueueLayout queue) {
         return client.at(queue.claims().value())
                 .childNames()
-                .filter(name -> !name.startsWith(AssembledClaim.GRANT))
                 .collect(Collectors.toSet())
                 .flatMap(claimed -> Mono.zip(
                                 WorkQueue.count(client, queue.ready()),
@@ -38,7 +37,7 @@ final class QueueBacklog {
                 .filter(element -> !claimed.contains(element.name()))
                 .next()
                 .mapNotNull(ListedChild::stat)
-                .map(next -> Duration.ofMillis(Math.max(0, AssembledQueue.nowMillis() - next.ctime())))
+                .map(next -> Duration.ofMillis(Math.max(0, WorkQueue.nowMillis() - next.ctime())))
                 .defaultIfEmpty(Duration.ZERO);
     }
 }

@@ -17,7 +17,7 @@ public record RetryRules(
     public static final Duration USUAL_DELAY = Duration.ofSeconds(1);
 
     /** A job that was started this often without an outcome probably crashes its workers, and is set aside. */
-    public static final int STARTS_MAX = 20;
+    static final int STARTS_MAX = 20;
 
     static final Duration GROWN_DELAY_MAX = Duration.ofMinutes(1);
     private static final Duration OPTION_MAX = Duration.ofDays(365);
@@ -40,7 +40,7 @@ public record RetryRules(
     }
 
     /** Fails the work when it exceeds the time limit, if there is one. */
-    public static <T> Mono<T> within(@Nullable Duration limit, Mono<T> work) {
+    static <T> Mono<T> within(@Nullable Duration limit, Mono<T> work) {
         return limit == null
                 ? work
                 : work.timeout(

@@ -1,9 +1,7 @@
 package io.fluxkeeper.client.recipe.work;
 
-import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RefusedException;
-import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.RecipeOperation;
@@ -12,8 +10,10 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Adds and counts the elements of a queue. */
 public final class WorkQueue {
@@ -22,7 +22,7 @@ public final class WorkQueue {
     /** @param full builds the error for a full queue from the number of failed elements */
     public static Mono<Void> enqueue(
             FluxkeeperClient client, RecipeOperation.Enqueue put, IntFunction<Throwable> full) {
-        Mono<Void> operation = client.raw()
+        return client.raw()
                 .multi(List.of(put))
                 .then()
                 .onErrorMap(
@@ -33,13 +33,6 @@ public final class WorkQueue {
                                                 refused.refused().actual(), 0L)
                                         .intValue())
                                 : refused);
-        return Mono.using(
-                () -> PutOrder.next(client),
-                ticket -> Fallback.choose(
-                        client,
-                        operation,
-                        () -> AssembledQueue.enqueue(ClientInternals.forRecipe(client, put.path()), put, ticket, full)),
-                PutOrder.Ticket::close);
     }
 
     /** Counts the elements that are ready, claimed or delayed. */
@@ -66,5 +59,10 @@ public final class WorkQueue {
     /** Whether a due element is waiting for a consumer. */
     public static Mono<Boolean> hasUnclaimed(FluxkeeperClient client, QueueLayout queue) {
         return QueueBacklog.of(client, queue).map(backlog -> backlog.ready() > 0);
+    }
+
+    /** The wall-clock time, from the scheduler that also times the delays, so that a simulation controls both. */
+    static long nowMillis() {
+        return Schedulers.parallel().now(TimeUnit.MILLISECONDS);
     }
 }

@@ -3,7 +3,6 @@ package io.fluxkeeper.server.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -130,9 +129,6 @@ class ApiDocumentTest {
             RSocket client = ApiServer.connector("application/json")
                     .connect(TcpClientTransport.create(address.host(), address.port()))
                     .block(ApiServer.SOON);
-            // A new ensemble raises its semantics version shortly after it starts serving.
-            await().atMost(ApiServer.SOON)
-                    .until(() -> ApiServer.ask(client, "settings.list", "{}").contains("enforceAcls"));
             replay.with(client);
             client.dispose();
         } finally {

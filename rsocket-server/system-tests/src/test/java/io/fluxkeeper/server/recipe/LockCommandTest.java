@@ -54,8 +54,7 @@ class LockCommandTest {
 
     /** Makes sessions expire quickly. On a busy machine this is too short for tests that must keep their lock. */
     private void haveSessionsOfASecond() {
-        // A new ensemble accepts setting changes only after it raises its semantics version, shortly after startup.
-        await().atMost(SOON).until(() -> run("settings", "sessionTimeoutMillisMax=1000") == 0);
+        assertThat(run("settings", "sessionTimeoutMillisMax=1000")).isZero();
         said.reset();
     }
 

@@ -4,7 +4,6 @@ import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.ChildrenSpec;
@@ -48,10 +47,7 @@ class RootPathTest {
     static void start() {
         scene = new SinglePeerEnsemble();
         whole = scene.lastingClient();
-        await("the service has raised its semantics version")
-                .atMost(SOON)
-                .ignoreExceptionsInstanceOf(BadRequestException.class)
-                .until(() -> whole.raw().create(CreateSpec.of("/teams").orGet()).block(SOON) != null);
+        whole.at("/teams").create(null).block(SOON);
     }
 
     @AfterAll

@@ -3,7 +3,6 @@ package io.fluxkeeper.server.recipe;
 import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.client.BadVersionException;
@@ -23,7 +22,6 @@ import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.member.Membership;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -34,7 +32,6 @@ import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,16 +48,6 @@ class ZnodeHandleTest {
     private static final SinglePeerEnsemble SCENE = new SinglePeerEnsemble();
 
     private final FluxkeeperClient client = SCENE.lastingClient();
-
-    /** A new ensemble starts serving shortly before it supports ACLs and conditions. */
-    @BeforeAll
-    static void awaitTheNewestVersion() {
-        FluxkeeperClient client = SCENE.lastingClient();
-        await().atMost(SOON)
-                .until(() -> client.admin().settings().block(SOON).settings().stream()
-                        .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
-                                && setting.value() == SemanticsVersion.known()));
-    }
 
     @Test
     void putCreatesOrReplacesAndAMissingZnodeIsEmpty() {

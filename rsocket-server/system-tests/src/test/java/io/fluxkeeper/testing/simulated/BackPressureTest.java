@@ -131,13 +131,10 @@ class BackPressureTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
-    void aFullQuotaCostsATaskNoAttempt(boolean onPages, boolean atCommit) {
+    @ValueSource(booleans = {false, true})
+    void aFullQuotaCostsATaskNoAttempt(boolean atCommit) {
         simulate((ensemble, client) -> {
             ensemble.await(limit(client, "/tenant", 1).then(RUN.attempts(1).submit(client, numbers(3))));
-            if (onPages) {
-                ensemble.await(client.at("/run/pages").put(null));
-            }
             RUN.work(client, WORKER, task -> {
                         String path = "/tenant/" + task.number();
                         if (!atCommit) {
@@ -156,7 +153,7 @@ class BackPressureTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"process,4,22", "process,200,22", "consume,4,22", "process,1,90", "tasks,8,22", "pages,8,22"})
+    @CsvSource({"process,4,22", "process,200,22", "consume,4,22", "process,1,90", "tasks,8,22"})
     void anOutageSetsNothingAside(String consumer, int concurrency, int seconds) {
         logOf(
                 QueueConsumer.class,
@@ -168,9 +165,6 @@ class BackPressureTest {
                             .flatMap(sent -> down.get() ? Mono.error(new IllegalStateException("down")) : Mono.just(n))
                             .doOnNext(stored::add);
                     ensemble.await(fill(client, 200).then(RUN.submit(client, numbers(200))));
-                    if (consumer.equals("pages")) {
-                        ensemble.await(client.at("/run/pages").put(null));
-                    }
                     switch (consumer) {
                         case "process" ->
                             QUEUE.process(client, concurrency, job -> store.apply(job.value()))
@@ -398,7 +392,7 @@ class BackPressureTest {
 
     /** Every other job needs no database, and more of those keep arriving, some of which fail once. */
     @ParameterizedTest
-    @ValueSource(strings = {"queue", "tasks", "pages"})
+    @ValueSource(strings = {"queue", "tasks"})
     void aPartialOutageSetsNothingAside(String consumer) {
         logOf(
                 QueueConsumer.class,
@@ -419,9 +413,6 @@ class BackPressureTest {
                                 .subscribe();
                     } else {
                         ensemble.await(RUN.submit(client, numbers(400)));
-                        if (consumer.equals("pages")) {
-                            ensemble.await(client.at("/run/pages").put(null));
-                        }
                         RUN.work(
                                         client,
                                         WORKER.concurrency(200),

@@ -22,8 +22,6 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 /** Jobs that forbid their retry, and dead letters that are handled singly. */
@@ -125,16 +123,11 @@ class DeadLettersTest {
                 }));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aTaskCanForbidItsRetry(boolean onPages) {
+    @Test
+    void aTaskCanForbidItsRetry() {
         simulate((ensemble, client) -> {
             AtomicInteger starts = new AtomicInteger();
             ensemble.await(RUN.submit(client, numbers(1)));
-            if (onPages) {
-                ensemble.await(client.at("/run/pages").put(null));
-            }
-
             ensemble.await(RUN.work(
                     client, WORKER, task -> Mono.error(new DoNotRetryException("start " + starts.incrementAndGet()))));
 

@@ -1,7 +1,5 @@
 package io.fluxkeeper.testing.simulated;
 
-import static java.time.Duration.ofSeconds;
-
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -26,10 +24,7 @@ final class Jobs {
     private Jobs() {}
 
     static void simulate(BiConsumer<SimulatedEnsemble, FluxkeeperClient> scenario) {
-        Simulation.peers(1).seed(1).run(ensemble -> {
-            ensemble.runFor(ofSeconds(1)); // a new ensemble serves shortly before it has its semantics version
-            scenario.accept(ensemble, ensemble.client());
-        });
+        Simulation.peers(1).seed(1).run(ensemble -> scenario.accept(ensemble, ensemble.client()));
     }
 
     static List<Integer> numbers(int count) {

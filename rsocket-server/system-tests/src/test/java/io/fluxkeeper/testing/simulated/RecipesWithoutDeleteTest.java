@@ -30,7 +30,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The recipes need no more permissions on their path than in 0.4.0, where everything below that path was open. */
+/** The recipes need only READ and CREATE on their path. */
 class RecipesWithoutDeleteTest {
     private static final String PATH = "/team";
 

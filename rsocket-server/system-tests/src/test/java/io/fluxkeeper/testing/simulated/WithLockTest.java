@@ -173,4 +173,23 @@ class WithLockTest {
     private static Mono<Object> tryLock(FluxkeeperClient client, Duration wait) {
         return DistributedLock.of(LockSpec.exclusive("/lock").waitAtMost(wait)).withLock(client, fence -> Mono.empty());
     }
+
+    @Test
+    void aLockWhoseRequestTimedOutIsAcquiredWithOneLockNode() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            FluxkeeperClient client = ensemble.start(
+                            "a", options -> options.requestTimeout(Duration.ofMillis(500)), own -> Mono.never())
+                    .client();
+            ensemble.await(client.at("/lock").put(null));
+            ensemble.pause(ensemble.leader(), Duration.ofMillis(800));
+
+            Mono<Long> nodes = DistributedLock.of("/lock")
+                    .withLock(client, fence -> client.at("/lock").childNames().count());
+
+            assertThat(ensemble.await(nodes)).isOne();
+            assertThat(ensemble.await(client.at("/lock").stat()).cversion())
+                    .as("one create and one delete")
+                    .isEqualTo(2);
+        });
+    }
 }

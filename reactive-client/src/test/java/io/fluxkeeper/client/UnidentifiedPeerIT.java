@@ -14,13 +14,12 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** An address comes to lead to another ensemble, and the peers are too old to report an ensemble id. */
-class OlderEnsembleIT {
+/** The peer or the client does not know its ensemble id yet, so the two cannot be compared. */
+class UnidentifiedPeerIT {
     private final ClientFixture fixture = new ClientFixture(3);
     private final TestServer first = fixture.servers.get(0);
     private final TestServer stranger = fixture.servers.get(1);
@@ -32,52 +31,15 @@ class OlderEnsembleIT {
     }
 
     @Test
-    void theMemberListTellsTheEnsemblesApart() {
-        first.listMembers("a:1:2", "b:1:2", "c:1:2");
-        stranger.listMembers("x:1:2", "b:1:2", "z:1:2"); // its peer 2 has taken over the address
-        third.listMembers("a:1:2", "d:1:2", "0.0.0.0:1:2"); // peer 2 has been replaced meanwhile
-        CompletableFuture<FluxkeeperClient> connecting =
-                call(fixture.builder().givenAddressesOnly().withoutSession().connect());
-        first.expect(ClientRequest.EnsembleStatus.class).reply(status(1, zxid(1)));
-        FluxkeeperClient client = get(connecting);
-        readAt(first, client);
-
-        first.stop();
-        stranger.expect(ClientRequest.EnsembleStatus.class).reply(status(2, zxid(9)));
-        for (int connection = 0; connection < 2; connection++) { // the survey, and then the client
-            third.expect(ClientRequest.EnsembleStatus.class).reply(status(3, zxid(1)));
-        }
-
-        readAt(third, client);
-    }
-
-    @Test
-    void aStaleReadAvoidsTheOtherEnsemble() {
-        first.listMembers("a:1:2", "b:1:2", "c:1:2");
-        stranger.listMembers("x:1:2", "y:1:2", "z:1:2");
-        FluxkeeperClient client = fixture.connect(fixture.builder().givenAddressesOnly(), 10);
-        readAt(first, client);
-        first.stop();
-        stranger.expect(ClientRequest.OpenSession.class); // stays unanswered, so the client is disconnected
-
-        ClientFixture.send(
-                client.at("/a").freshness(Freshness.allowStale(zxid -> {})).get());
-        await().until(() -> fixture.timer.delays().contains(Duration.ofMillis(50)));
-        fixture.timer.advance(Duration.ofSeconds(1));
-
-        stranger.expect(ClientRequest.BeginReadOnly.class).reply(new ServerReply.Synced(zxid(9)));
-        stranger.expect(ClientRequest.EnsembleStatus.class).reply(status(2, zxid(9)));
-        third.expect(ClientRequest.BeginReadOnly.class);
-    }
-
-    @Test
-    void aPeerWithoutAQuorumAnswersStatusCallsAndNoOthers() {
+    void aPeerWithoutAnEnsembleAnswersStatusCallsAndNoOthers() {
         try (ClientFixture alone = new ClientFixture(1)) {
             TestServer peer = alone.server;
-            peer.listMembers("a:1:2", "b:1:2", "c:1:2");
             CompletableFuture<FluxkeeperClient> connecting =
                     call(alone.builder().givenAddressesOnly().withoutSession().connect());
-            peer.expect(ClientRequest.EnsembleStatus.class).reply(status(1, zxid(1)));
+            PeerId id = new PeerId(1);
+            peer.expect(ClientRequest.EnsembleStatus.class)
+                    .reply(new ServerReply.Status(
+                            zxid(1), id, "LEADING", 1, id, true, zxid(1), 0, 1, 0, 4, "0", null, "a"));
             FluxkeeperClient client = get(connecting);
             readAt(peer, client);
             ServerReply.Status looking = new ServerReply.Status(
@@ -108,7 +70,7 @@ class OlderEnsembleIT {
     }
 
     @Test
-    void withoutAMemberListAnExpiryIsDoubtedWhileTheLeaseLasts() {
+    void withoutAnIdAnExpiryIsDoubtedWhileTheLeaseLasts() {
         fixture.connect();
 
         first.stop();
