@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.core.PeerId;
@@ -126,7 +127,7 @@ final class ClientFixture implements AutoCloseable {
 
     static <T> T get(CompletableFuture<T> future) {
         try {
-            return future.get(30, TimeUnit.SECONDS);
+            return future.get(SOON.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException | TimeoutException e) {
             throw new AssertionError(e);
         } catch (ExecutionException e) {

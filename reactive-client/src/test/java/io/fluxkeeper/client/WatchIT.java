@@ -6,6 +6,7 @@ import static io.fluxkeeper.client.ClientFixture.get;
 import static io.fluxkeeper.client.ClientFixture.opened;
 import static io.fluxkeeper.client.ClientFixture.refused;
 import static io.fluxkeeper.client.ClientFixture.zxid;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -38,7 +39,6 @@ import reactor.test.StepVerifier;
 
 /** Tests watches: resuming from a position after a reconnect, and back-pressure from the subscriber. */
 class WatchIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final ClientFixture scene = new ClientFixture(2);
     private final TestServer server = scene.server;
@@ -97,7 +97,7 @@ class WatchIT {
                         null))
                 .assertNext(event -> assertThat(event.position()).isEqualTo(ChangePosition.after(zxid(6))))
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -126,7 +126,7 @@ class WatchIT {
                 })
                 .expectNext("2/" + ChangePosition.ALL, "3/" + ChangePosition.ALL)
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -209,7 +209,7 @@ class WatchIT {
                 .thenRequest(3)
                 .expectNextMatches(event -> event.zxid().equals(zxid(11)))
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -259,7 +259,7 @@ class WatchIT {
                 })
                 .expectNext("Exact 61 61", "Changed 62 62")
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     /** A peer that has skipped unreadable znodes also sends the changes among them. */
@@ -280,7 +280,7 @@ class WatchIT {
                     assertThat(resumed.shown()).isEqualTo(ZnodePath.of("/a"));
                 })
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -293,7 +293,7 @@ class WatchIT {
                     server.expect(ClientRequest.Exists.class).refuse(refused(ErrorCode.NO_AUTH, 5));
                 })
                 .expectErrorMatches(Permissions::isDenied)
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -303,7 +303,7 @@ class WatchIT {
             TestServer.Received<Observe> first = server.expect(Observe.class);
             first.send(new WatchItem.Reset(zxid(5)));
             first.send(new WatchItem.Exact(zxid(5)));
-            cache.ready().block(PATIENCE);
+            cache.ready().block(SOON);
 
             first.refuse(refused(ErrorCode.SUBSCRIBER_STALLED, 5));
             server.expect(Observe.class).refuse(refused(ErrorCode.LIMIT_REACHED, 5));
@@ -320,7 +320,7 @@ class WatchIT {
         StepVerifier.create(scene.connect().cache(ObserveSpec.znode("/a")).ready())
                 .then(() -> server.expect(Observe.class).refuse(refused(ErrorCode.LIMIT_REACHED, 1)))
                 .expectError(TooBusyException.class)
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     private static String told(TreeEvent event) {
@@ -340,7 +340,7 @@ class WatchIT {
                     observe.send(new WatchItem.Exact(zxid(5)));
                 })
                 .expectErrorMessage("SYSTEM_ERROR: the data of /a is damaged, and no reachable peer has a copy")
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -366,7 +366,7 @@ class WatchIT {
                     assertThat(second.request.shown()).isNull();
                 })
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -395,7 +395,7 @@ class WatchIT {
                                 SubscriberStalledException.class,
                                 stalled -> assertThat(stalled.position()).isEqualTo(ChangePosition.after(zxid(2))))
                         .hasMessage("too slow"))
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -413,7 +413,7 @@ class WatchIT {
                 })
                 .expectErrorSatisfies(error -> assertThat(((SubscriberStalledException) error).position())
                         .isEqualTo(ChangePosition.after(zxid(40))))
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -435,7 +435,7 @@ class WatchIT {
                 .thenRequest(10)
                 .expectNext("Changed 3 5")
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -457,7 +457,7 @@ class WatchIT {
                 .thenRequest(10)
                 .expectNext("Present 50 null", "Exact 50 50")
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     private static WatchItem.Changed changedAt(String path, long counter) {
@@ -474,7 +474,7 @@ class WatchIT {
                 .then(() -> server.expect(Watch.class).refuse(refused(ErrorCode.NO_AUTH, 1)))
                 .expectErrorSatisfies(error ->
                         assertThat(error).isInstanceOf(RefusedException.class).hasMessage("NO_AUTH: says the script"))
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -486,7 +486,7 @@ class WatchIT {
                         .isInstanceOfSatisfying(
                                 TooBusyException.class,
                                 busy -> assertThat(busy.code()).isEqualTo(ErrorCode.LIMIT_REACHED)))
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     /** A peer may still count the watches of a closed connection against its limit. */
@@ -510,7 +510,7 @@ class WatchIT {
                     again.refuse(refused(ErrorCode.LIMIT_REACHED, 5));
                 })
                 .expectError(TooBusyException.class)
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     private void comesBackTo(TestServer next, Zxid attached) {
@@ -534,7 +534,7 @@ class WatchIT {
                     assertThat(watch.request.from().history()).isEqualTo(77);
                 })
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -551,7 +551,7 @@ class WatchIT {
                         .isInstanceOfSatisfying(
                                 OtherHistoryException.class,
                                 told -> assertThat(told.zxid()).isEqualTo(zxid(6))))
-                .verify(PATIENCE);
+                .verify(SOON);
         assertThat(client.lastSeen()).isEqualTo(zxid(6));
         CompletableFuture<?> set = call(client.raw().set("/a", null));
         assertThat(other.expect(ClientRequest.SetData.class).request.stamp().cxid())
@@ -589,7 +589,7 @@ class WatchIT {
                     server.expect(CloseSession.class).reply(new ServerReply.SessionClosed(zxid(2)));
                 })
                 .expectComplete()
-                .verify(PATIENCE);
+                .verify(SOON);
         assertThatThrownBy(() -> get(call(client.watch(WatchSpec.znode("/a")).next())))
                 .isInstanceOf(ClientClosedException.class);
 
@@ -599,6 +599,6 @@ class WatchIT {
                 .then(server::stop)
                 .then(() -> other.expect(OpenSession.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 9)))
                 .expectError(SessionExpiredException.class)
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 }

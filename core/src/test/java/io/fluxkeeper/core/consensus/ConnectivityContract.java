@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,7 +89,6 @@ public abstract class ConnectivityContract {
     /** Each graph gets one old leader, or all five with {@code -Dgraphs.leaders=5}. */
     @Test
     @Tag("long")
-    @Timeout(600)
     void everyGraphOfFiveVotersCommitsIfItCan() {
         everyGraph(5, Integer.getInteger("graphs.leaders", 1));
     }

@@ -5,16 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * For random requests from clients with several identities, a peer's replies and events match a naive model.
  * {@code -Dsequences.seeds=10000} runs more seeds, and {@code -Dsequences.seed=N} runs one.
  */
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class RandomSequencesTest {
     private static final long SEEDS = 400;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.spring;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +8,6 @@ import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.spring.config.FluxkeeperConfigAutoConfiguration;
@@ -37,7 +37,6 @@ import org.springframework.context.ConfigurableApplicationContext;
  * the peer is left running.
  */
 public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
-    static final Duration PATIENCE = Waits.SOON;
     private static final PeerId PEER = new PeerId(1);
 
     private final List<ConfigurableApplicationContext> applications = new ArrayList<>();
@@ -57,17 +56,17 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
     @Override
     public void beforeAll(ExtensionContext context) {
         ensemble = EmbeddedEnsemble.start(1, peer -> peer.set(ConfigKey.ZOOKEEPER_PORT, "0"))
-                .block(PATIENCE);
+                .block(SOON);
         client = FluxkeeperClient.builder()
                 .addresses(address())
                 .lasting()
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
         // A new ensemble starts serving shortly before it supports creating parents.
         eventually(() -> assertThat(client.raw()
                         .create(CreateSpec.of("/stage/ready").withParents())
                         .toFuture())
-                .succeedsWithin(PATIENCE));
+                .succeedsWithin(SOON));
     }
 
     @Override
@@ -81,7 +80,7 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
 
     @Override
     public void afterAll(ExtensionContext context) {
-        client.close().then(ensemble.close()).block(PATIENCE);
+        client.close().then(ensemble.close()).block(SOON);
     }
 
     String address() {
@@ -96,19 +95,19 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
     ConfigurableApplicationContext start(Class<?> beans, String... properties) {
         ConfigurableApplicationContext application = new SpringApplicationBuilder(beans, Starter.class)
                 .properties("spring.main.web-application-type=none", "fluxkeeper.addresses=" + address())
-                .properties("fluxkeeper.config.timeout=" + PATIENCE, "fluxkeeper.discovery.timeout=" + PATIENCE)
-                .properties("fluxkeeper.shutdown-timeout=" + PATIENCE)
+                .properties("fluxkeeper.config.timeout=" + SOON, "fluxkeeper.discovery.timeout=" + SOON)
+                .properties("fluxkeeper.shutdown-timeout=" + SOON)
                 .run(Stream.of(properties).map("--"::concat).toArray(String[]::new));
         applications.add(application);
         return application;
     }
 
     void killService() {
-        ensemble.kill(PEER).block(PATIENCE);
+        ensemble.kill(PEER).block(SOON);
     }
 
     void restartService() {
-        ensemble.start(PEER).then(ensemble.ready()).block(PATIENCE);
+        ensemble.start(PEER).then(ensemble.ready()).block(SOON);
     }
 
     void put(String path, String text) {
@@ -118,7 +117,7 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
                 .onErrorResume(
                         NodeExistsException.class,
                         there -> client.raw().set(path, text.getBytes(UTF_8)).then())
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     CuratorFramework curator() {
@@ -139,7 +138,7 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
     public static void eventually(ThrowingRunnable assertion) {
         Awaitility.await()
                 .dontCatchUncaughtExceptions()
-                .atMost(PATIENCE)
+                .atMost(SOON)
                 .pollInterval(Duration.ofMillis(10))
                 .untilAsserted(assertion);
     }

@@ -52,7 +52,7 @@ class AccessControlTest {
 
     @BeforeEach
     void start() {
-        peer = new SinglePeerEnsemble(data, server -> server.meterRegistry(meters), client -> client);
+        peer = new SinglePeerEnsemble(data, server -> server.meterRegistry(meters));
     }
 
     @AfterEach

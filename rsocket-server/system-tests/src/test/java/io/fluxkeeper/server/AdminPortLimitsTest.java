@@ -43,7 +43,7 @@ class AdminPortLimitsTest {
 
     @BeforeEach
     void start() throws IOException {
-        peer = new SinglePeerEnsemble(data, server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0"), client -> client);
+        peer = new SinglePeerEnsemble(data, server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0"));
         authorization = "Host: peer\r\nAuthorization: Bearer "
                 + Files.readString(data.resolve("operator.token")).strip() + "\r\n";
     }

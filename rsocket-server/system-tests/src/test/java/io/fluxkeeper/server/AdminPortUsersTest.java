@@ -3,7 +3,6 @@ package io.fluxkeeper.server;
 import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -54,9 +53,6 @@ class AdminPortUsersTest {
                         Files.readString(directory.resolve("operator.token")).strip())
                 .connect()
                 .block(SOON);
-        // A new ensemble supports users only after it raises its semantics version, shortly after startup.
-        await().until(() -> operator.admin().settings().block(SOON).settings().stream()
-                .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
         operator.admin().users().add("anna", "secret").block(SOON);
         operator.admin().users().add("bert", null).block(SOON);
     }

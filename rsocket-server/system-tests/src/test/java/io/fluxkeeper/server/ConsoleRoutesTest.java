@@ -61,7 +61,6 @@ class ConsoleRoutesTest {
                 .block(SOON);
         server.ready().block(SOON);
         token = Files.readString(directory.resolve("operator.token")).strip();
-        await().until(() -> done("GET", "/settings", null).get("enforceAcls").asInt() == 1);
     }
 
     @AfterAll

@@ -54,8 +54,6 @@ class JournalDirectoryTest {
 
     private static void write(FluxkeeperServer server, String path) {
         FluxkeeperClient client = clientOf(server);
-        await().until(() -> client.admin().settings().block(SOON).settings().stream()
-                .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING) && setting.value() == SemanticsVersion.known()));
         client.raw().create(path, valueOf(path)).block(SOON);
         client.close().block(SOON);
     }

@@ -37,9 +37,6 @@ class MembersTest {
                 .block(SOON);
         ensemble.ready().block(SOON);
         client = connect(ensemble.addresses().toString().replaceAll("[\\[\\] ]", ""));
-        await().atMost(SOON) // a new ensemble raises its semantics version shortly after startup
-                .until(() -> client.admin().settings().block(SOON).settings().stream()
-                        .anyMatch(setting -> setting.name().equals("semanticsVersion") && setting.value() >= 4));
     }
 
     @AfterEach

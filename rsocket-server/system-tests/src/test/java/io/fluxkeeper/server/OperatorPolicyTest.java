@@ -59,7 +59,7 @@ class OperatorPolicyTest {
     }
 
     private void start(UnaryOperator<FluxkeeperServer.Builder> settings) {
-        peer = new SinglePeerEnsemble(data, settings, UnaryOperator.identity());
+        peer = new SinglePeerEnsemble(data, settings);
     }
 
     private void start(ClosedBy closedBy) throws IOException {

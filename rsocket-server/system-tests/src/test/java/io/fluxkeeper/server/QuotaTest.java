@@ -46,7 +46,7 @@ class QuotaTest {
 
     @BeforeEach
     void start() {
-        peer = new SinglePeerEnsemble(data, server -> server.meterRegistry(meters), client -> client);
+        peer = new SinglePeerEnsemble(data, server -> server.meterRegistry(meters));
         client = peer.client();
         client.raw().create("/app", new byte[3]).block(SOON);
     }

@@ -50,8 +50,6 @@ class RequiredAccessTest {
         server.ready().block(SOON);
         FluxkeeperClient operator =
                 client("super", Files.readString(data.resolve("operator.token")).strip());
-        await().until(() -> operator.admin().settings().block(SOON).settings().stream()
-                .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
         operator.admin().users().add("anna", "secret").block(SOON);
         operator.admin().users().add("bert", "secret").block(SOON);
     }

@@ -146,7 +146,7 @@ class RestoreTest {
     void aSinglePeerNeedsNoneOfTheOldMembers() throws Exception {
         assertThat(Main.execute("restore", backups.resolve("zab").toString(), "--data", directory.toString()))
                 .isZero();
-        try (SinglePeerEnsemble peer = new SinglePeerEnsemble(directory, server -> server, client -> client)) {
+        try (SinglePeerEnsemble peer = new SinglePeerEnsemble(directory, server -> server)) {
             assertThat(peer.client(client -> client)
                             .raw()
                             .children("/zookeeper")

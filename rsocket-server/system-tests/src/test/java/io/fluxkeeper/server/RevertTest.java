@@ -57,8 +57,7 @@ class RevertTest {
     static void start() {
         peer = new SinglePeerEnsemble(
                 data,
-                server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0").set(ConfigKey.COMMIT_INTERVAL, "100ms"),
-                options -> options);
+                server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0").set(ConfigKey.COMMIT_INTERVAL, "100ms"));
         client = peer.client("digest", "anna:secret");
     }
 
@@ -185,7 +184,7 @@ class RevertTest {
     @Test
     void valuesLargerThanAReplyComeBackWhole() {
         SinglePeerEnsemble small = new SinglePeerEnsemble(
-                null, server -> server.set(ConfigKey.REPLY_BYTES_MAX, "64KiB"), options -> options);
+                null, server -> server.set(ConfigKey.REPLY_BYTES_MAX, "64KiB"));
         try (small) {
             FluxkeeperClient writer = small.client();
             byte[] value = new byte[700_000];

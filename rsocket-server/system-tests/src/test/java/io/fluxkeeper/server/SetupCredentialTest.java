@@ -47,7 +47,7 @@ class SetupCredentialTest {
 
     @BeforeEach
     void start() throws Exception {
-        peer = new SinglePeerEnsemble(data, settings -> settings.set(ConfigKey.AUDIT, "on"), UnaryOperator.identity());
+        peer = new SinglePeerEnsemble(data, settings -> settings.set(ConfigKey.AUDIT, "on"));
         FluxkeeperClient operator = peer.operator();
         operator.admin().users().add("anna", "secret").block(SOON);
         token = operator.admin().users().addToken("anna", "backup").block(SOON);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A single-peer ensemble with both client ports. Closing it also closes the test's clients. */
 public final class SinglePeerEnsemble implements AutoCloseable {
-    public static final Duration SOON = Waits.SOON;
 
     /** Long enough that no session expires on a busy machine. */
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(60);
@@ -44,29 +44,20 @@ public final class SinglePeerEnsemble implements AutoCloseable {
     }
 
     public SinglePeerEnsemble(@Nullable Path data) {
-        this(data, UnaryOperator.identity(), UnaryOperator.identity());
+        this(data, UnaryOperator.identity());
     }
 
-    /**
-     * Returns once the peer runs the current semantics version, which a new ensemble adopts shortly after startup.
-     *
-     * @param more additional server settings
-     * @param first options of the client that waits for the version
-     */
+    /** @param more additional server settings */
     SinglePeerEnsemble(
             @Nullable Path data,
-            UnaryOperator<FluxkeeperServer.Builder> more,
-            UnaryOperator<FluxkeeperClientBuilder> first) {
+            UnaryOperator<FluxkeeperServer.Builder> more) {
         this.data = data;
         FluxkeeperServer.Builder builder = FluxkeeperServer.builder().set(ConfigKey.ZOOKEEPER_PORT, "0");
         server = more.apply(data == null ? builder : builder.dataDirectory(data))
                 .start()
                 .block(SOON);
         server.ready().block(SOON);
-        FluxkeeperClient client = client(first);
-        await().atMost(SOON)
-                .until(() -> client.admin().settings().block(SOON).settings().stream()
-                        .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
+        
     }
 
     public FluxkeeperServer server() {

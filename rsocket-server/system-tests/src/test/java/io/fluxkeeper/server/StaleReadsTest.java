@@ -50,8 +50,6 @@ class StaleReadsTest {
         String token = Files.readString(ensemble.dataDirectory(SURVIVOR).resolve(Operators.TOKEN_FILE))
                 .strip();
         FluxkeeperClient operator = client(builder -> builder.authenticate("super", token));
-        await().until(() -> operator.admin().settings().block(SOON).settings().stream()
-                .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
         operator.at("/config/color").put("blue").block(SOON);
         return operator;
     }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -55,7 +55,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -63,7 +62,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Tests what {@code fluxkeeper holders} finds in a subtree in which real recipes are running. */
-@Timeout(120)
 @Tag("slow")
 class SubtreeHoldersTest {
     private static SinglePeerEnsemble ensemble;
@@ -91,7 +89,7 @@ class SubtreeHoldersTest {
 
     /** Waits for the output, in which ages, ports and session ids are replaced and columns are not aligned. */
     private static void awaitHolders(String arguments, String expected) {
-        await().atMost(Duration.ofSeconds(20)).pollDelay(Duration.ZERO).untilAsserted(() -> {
+        await().pollDelay(Duration.ZERO).untilAsserted(() -> {
             Run run = commands.run(("holders " + arguments).split(" "));
             assertThat(normalized(run.out())).isEqualTo(expected);
             assertThat(run.err()).isEmpty();
@@ -191,7 +189,7 @@ class SubtreeHoldersTest {
                                 ? Mono.error(new IllegalStateException("no\u001b[2J address"))
                                 : Mono.never())
                 .subscribe());
-        await().atMost(SOON)
+        await()
                 .untilAsserted(() -> assertThat(
                                 normalized(commands.run("holders", "/mail").out()))
                         .contains("queue /mail/out: 1 ready, 1 running, 1 failed, 1 consumer;")

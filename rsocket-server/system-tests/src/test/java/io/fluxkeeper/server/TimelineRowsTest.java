@@ -36,7 +36,7 @@ class TimelineRowsTest {
 
     @BeforeEach
     void makeTwoMistakes() {
-        peer = new SinglePeerEnsemble(data, server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0"), options -> options);
+        peer = new SinglePeerEnsemble(data, server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0"));
         client = peer.client();
         cli = new CommandLines(peer.address());
         for (String path : List.of("/app/config/a", "/app/config/b", "/app/flag", "/app/flag")) {

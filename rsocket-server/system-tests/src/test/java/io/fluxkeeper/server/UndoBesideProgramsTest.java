@@ -50,7 +50,7 @@ class UndoBesideProgramsTest {
     @BeforeAll
     static void start() {
         peer = new SinglePeerEnsemble(
-                data, server -> server.set(ConfigKey.REQUEST_BYTES_MAX, "32KiB"), options -> options);
+                data, server -> server.set(ConfigKey.REQUEST_BYTES_MAX, "32KiB"));
         client = peer.client();
         cli = new CommandLines(peer.address());
     }

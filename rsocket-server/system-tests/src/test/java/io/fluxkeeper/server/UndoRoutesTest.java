@@ -51,7 +51,7 @@ class UndoRoutesTest {
 
     @BeforeAll
     static void start() throws IOException {
-        peer = new SinglePeerEnsemble(data, server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0"), options -> options);
+        peer = new SinglePeerEnsemble(data, server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0"));
         client = peer.client();
         token = Files.readString(data.resolve("operator.token")).strip();
         await().until(() -> send("GET", "/past").join().statusCode() == 200);

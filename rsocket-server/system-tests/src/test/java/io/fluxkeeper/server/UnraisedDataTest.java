@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -121,7 +122,7 @@ class UnraisedDataTest {
             await().until(() -> word(raised, "isro").equals("ro"));
             assertThat(staleText(raised)).isEqualTo("acknowledged by three");
 
-            assertThatThrownBy(() -> staleText(old)).hasMessageContaining("127.0.0.1");
+            assertThatThrownBy(() -> staleText(old)).hasMessageContaining("no state that it could serve");
             assertThat(word(old, "isro")).isEqualTo("null");
             assertThat(word(old, "srvr")).contains("not currently serving");
             assertThat(old.get(1, "/readyz").statusCode()).isEqualTo(503);
@@ -140,9 +141,9 @@ class UnraisedDataTest {
             return client.at("/config/last")
                     .freshness(Freshness.allowStale(_ -> {}))
                     .text()
-                    .block(LocalMachines.SOON);
+                    .block(SOON);
         } finally {
-            client.close().block(LocalMachines.SOON);
+            client.close().block(SOON);
         }
     }
 

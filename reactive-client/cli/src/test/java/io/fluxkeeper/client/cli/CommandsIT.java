@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -270,7 +271,7 @@ class CommandsIT {
 
         thread.interrupt();
 
-        assertThat(command.get(10, TimeUnit.SECONDS)).isEqualTo(Cli.INTERRUPTED);
+        assertThat(command.get(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo(Cli.INTERRUPTED);
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .endsWith("fluxkeeper: interrupted: the write may or may not have been applied\n");
     }
@@ -306,7 +307,7 @@ class CommandsIT {
 
         thread.interrupt();
 
-        assertThat(command.get(5, TimeUnit.SECONDS)).isEqualTo(Cli.INTERRUPTED);
+        assertThat(command.get(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo(Cli.INTERRUPTED);
         assertThat(peer.received(ClientRequest.CloseSession.class)).hasSize(1);
         assertThat(peer.received(ClientRequest.Create.class).get(0).mode()).isEqualTo(CreateMode.EPHEMERAL);
     }
@@ -855,7 +856,7 @@ class CommandsIT {
     private void end(FutureTask<Integer> shell, AtomicBoolean ending) throws Exception {
         ending.set(true);
         shellThread.interrupt();
-        assertThat(shell.get(5, TimeUnit.SECONDS)).isEqualTo(Cli.INTERRUPTED);
+        assertThat(shell.get(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo(Cli.INTERRUPTED);
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.fluxkeeper.server.acceptance;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
-import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
 import java.net.Socket;
@@ -29,8 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class Installation {
     /** To show that a key has shortened a duration, a test repeats the timed action so often that the default would exceed this. */
     static final Duration PROMISED_BY_KEY = Duration.ofSeconds(40);
-
-    static final Duration DEADLINE = Waits.SOON;
 
     /** How long a test watches for something that must not happen. */
     static final Duration QUIET = Duration.ofMillis(1_500);
@@ -70,7 +68,7 @@ abstract class Installation {
 
     static ConditionFactory await() {
         return Awaitility.await()
-                .atMost(DEADLINE)
+                .atMost(SOON)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .pollInSameThread();
@@ -101,7 +99,7 @@ abstract class Installation {
     /** Sends text to a local port, and returns everything up to the end of the connection. */
     static String exchange(String request, int port) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", port)) {
-            socket.setSoTimeout((int) DEADLINE.toMillis());
+            socket.setSoTimeout((int) SOON.toMillis());
             socket.getOutputStream().write(request.getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
@@ -120,7 +118,7 @@ abstract class Installation {
     Result run(Object... command) throws Exception {
         Path output = Files.createTempFile(directory, "output", ".txt");
         ChildProcess process = start(output, command);
-        int code = process.awaitExit(DEADLINE);
+        int code = process.awaitExit(SOON);
         return new Result(code, process.output());
     }
 

@@ -34,8 +34,6 @@ class SecurityIT extends Installation {
         Object[] asAnn = {"--ca", ca, "--cert", certificates.of("ann,O=Example")};
         Object[] asBob = {"--ca", ca, "--cert", certificates.of("bob,O=Example")};
         peer.awaitListening();
-        await().until(() ->
-                command(peer, asAnn, "--json", "settings").output().contains("\"enforceAcls\",\"value\":1"));
 
         String acl = "x509:CN=bob,O=Example:r,x509:CN=carl,O=Example:cdrwa";
         assertThat(command(peer, asBob, "create", "--acl", acl, "/closed", "text")

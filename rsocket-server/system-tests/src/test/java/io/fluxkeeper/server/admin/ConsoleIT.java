@@ -104,9 +104,7 @@ class ConsoleIT {
         signInAtFollower();
     }
 
-    /** A new ensemble supports users only after it raises its semantics version, shortly after startup. */
     private static String addAnna() {
-        await().until(() -> command("--json", "settings").contains("\"enforceAcls\",\"value\":1,"));
         command("users", "add", "--no-password", "anna");
         return command("users", "token", "anna", "console").strip();
     }

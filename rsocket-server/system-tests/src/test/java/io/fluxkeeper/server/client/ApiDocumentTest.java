@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,7 +35,6 @@ import io.rsocket.util.DefaultPayload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -54,9 +54,6 @@ import reactor.core.publisher.Mono;
 @Tag("slow")
 class ApiDocumentTest {
     private static final ApiCodec JSON = ApiCodec.of(ApiCodec.Format.JSON);
-
-    /** The first peer of a JVM also loads the server's classes. */
-    private static final Duration START = Duration.ofMinutes(1);
 
     @Test
     void everyRouteHasAnExampleAndEveryExampleARoute() throws Exception {
@@ -122,17 +119,17 @@ class ApiDocumentTest {
     }
 
     private static void onAFreshServer(Replay replay) throws Exception {
-        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1).block(START);
+        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1).block(SOON);
         try {
-            ensemble.ready().block(START);
+            ensemble.ready().block(SOON);
             HostPort address = ensemble.addresses().get(0);
             RSocket client = ApiServer.connector("application/json")
                     .connect(TcpClientTransport.create(address.host(), address.port()))
-                    .block(ApiServer.SOON);
+                    .block(SOON);
             replay.with(client);
             client.dispose();
         } finally {
-            ensemble.close().block(ApiServer.SOON);
+            ensemble.close().block(SOON);
         }
     }
 
@@ -176,12 +173,12 @@ class ApiDocumentTest {
                     .take(example.answers().size())
                     .map(Payload::getDataUtf8)
                     .collectList()
-                    .block(ApiServer.SOON);
+                    .block(SOON);
         }
         return List.of(client.requestResponse(request)
                 .map(Payload::getDataUtf8)
                 .onErrorResume(RSocketErrorException.class, error -> Mono.just(error.getMessage()))
-                .block(ApiServer.SOON));
+                .block(SOON));
     }
 
     private static List<String> askCompactly(RSocket client, ApiDocument.Example example, Map<String, String> learned)
@@ -202,7 +199,7 @@ class ApiDocumentTest {
         ByteBuf answer = client.requestChannel(
                         Mono.just(DefaultPayload.create(entry, ApiServer.routing(PipelineFormat.COMPACT_ROUTE))))
                 .single()
-                .block(ApiServer.SOON)
+                .block(SOON)
                 .sliceData();
         int length = answer.readUnsignedMedium() - PipelineFormat.NUMBER_BYTES - PipelineFormat.CODE_BYTES;
         assertThat(answer.readInt()).isEqualTo(1);

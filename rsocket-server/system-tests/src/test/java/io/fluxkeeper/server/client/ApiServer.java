@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fluxkeeper.core.Zxid;
@@ -7,7 +8,6 @@ import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.Operators;
@@ -30,7 +30,6 @@ import io.rsocket.transport.netty.client.TcpClientTransport;
 import io.rsocket.transport.netty.client.WebsocketClientTransport;
 import io.rsocket.util.DefaultPayload;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,7 +41,6 @@ import reactor.netty.tcp.TcpClient;
 
 /** A listener on a free port, backed by a scripted replica, with plain RSocket clients. */
 final class ApiServer implements AutoCloseable {
-    static final Duration SOON = Waits.SOON;
 
     /** The server has a single event loop, so that any blocking call shows up in every test. */
     private static final LoopResources LOOPS = LoopResources.create("server", 1, true);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,7 +11,6 @@ import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -50,8 +50,6 @@ final class FloodedPeer implements AutoCloseable {
 
     /** Floods create znodes below it; emptied before the next row. */
     static final String SCRATCH = "/flood/scratch";
-
-    static final Duration PATIENCE = Waits.SOON;
 
     private final List<Integer> ports = TestPorts.take(4);
     private final ServerProcess process;
@@ -116,9 +114,9 @@ final class FloodedPeer implements AutoCloseable {
         launch();
         bystander = FluxkeeperClient.builder()
                 .addresses(process.clientAddress)
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
         Flux.just(
                         "/flood",
                         SMALL,
@@ -131,26 +129,26 @@ final class FloodedPeer implements AutoCloseable {
                         "/bystander",
                         "/bystander/lock")
                 .concatMap(path -> bystander.raw().create(path, null))
-                .blockLast(PATIENCE);
-        bystander.raw().create(BIG, new byte[1_000_000]).block(PATIENCE);
-        bystander.raw().create("/bystander/short", new byte[100]).block(PATIENCE);
-        bystander.raw().create("/bystander/long", new byte[4_000]).block(PATIENCE);
+                .blockLast(SOON);
+        bystander.raw().create(BIG, new byte[1_000_000]).block(SOON);
+        bystander.raw().create("/bystander/short", new byte[100]).block(SOON);
+        bystander.raw().create("/bystander/long", new byte[4_000]).block(SOON);
         createChildren(WIDE, 3_000, 300);
         createChildren(TOO_WIDE, 400, 3_000);
         createChildren(LONG_NAMES, 30, 4_000);
         createChildren(LONG_NAME, 1, 4_000);
         List<Acl> acl = new ArrayList<>(List.of(Acl.OPEN));
         IntStream.range(0, 70).forEach(i -> acl.add(new Acl(Acl.READ, new Identity("ip", "127.9.0." + i))));
-        bystander.raw().create(CreateSpec.of(LONG_ACL).acl(acl)).block(PATIENCE);
-        bystander.raw().create(CreateSpec.of(CLOSED).acl(acl.subList(1, 2))).block(PATIENCE);
+        bystander.raw().create(CreateSpec.of(LONG_ACL).acl(acl)).block(SOON);
+        bystander.raw().create(CreateSpec.of(CLOSED).acl(acl.subList(1, 2))).block(SOON);
         heldThroughout = DistributedLock.of(LockSpec.exclusive("/bystander/held"))
                 .acquire(bystander)
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     private void launch() {
         process.start();
-        await("the peer serves").atMost(PATIENCE).until(() -> {
+        await("the peer serves").atMost(SOON).until(() -> {
             assertAlive();
             return process.status().filter(ServerReply.Status::serving).isPresent();
         });
@@ -162,7 +160,7 @@ final class FloodedPeer implements AutoCloseable {
                         parent + "/" + i + "n".repeat(nameLength), null, CreateMode.PERSISTENT, null))
                 .buffer(200)
                 .concatMap(bystander.raw()::multi)
-                .blockLast(PATIENCE);
+                .blockLast(SOON);
     }
 
     /**
@@ -186,9 +184,9 @@ final class FloodedPeer implements AutoCloseable {
 
     /** Removes what the last flood has created. */
     void cleanUp() {
-        if (bystander.raw().get(SCRATCH).block(PATIENCE).stat().numChildren() > 0) {
-            bystander.raw().deleteSubtree(SCRATCH).blockLast(PATIENCE);
-            bystander.raw().create(SCRATCH, null).block(PATIENCE);
+        if (bystander.raw().get(SCRATCH).block(SOON).stat().numChildren() > 0) {
+            bystander.raw().deleteSubtree(SCRATCH).blockLast(SOON);
+            bystander.raw().create(SCRATCH, null).block(SOON);
         }
     }
 

@@ -74,17 +74,12 @@ class LargeValuesIT {
         });
     }
 
-    /** Connects, and waits until the new ensemble has raised its semantics version. */
     private static FluxkeeperClient connect(String... addresses) {
-        FluxkeeperClient client = FluxkeeperClient.builder()
-                .addresses(addresses)
+        return FluxkeeperClient.builder() .addresses(addresses)
                 .sessionTimeout(Duration.ofSeconds(60))
                 .requestTimeout(SOON)
                 .connect()
                 .block(SOON);
-        await().until(() -> client.admin().settings().block(SOON).settings().stream()
-                .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING) && setting.value() == SemanticsVersion.known()));
-        return client;
     }
 
     private static void create(FluxkeeperClient client, int znodes) {

@@ -213,7 +213,7 @@ class RecoveryScenarios {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void aWatchDoesNotResumeAfterTheServiceWasEmptied(String algorithm) throws Exception {
         startThree(algorithm);
-        awaitSemanticsVersion();
+        
         call(1, client -> client.raw().set("/a", new byte[1]));
         String address = peers.get(1).clientAddress;
         String printed = run(0, CLI, "-c", address, "watch", "--from", "0:0", "--count", "2", "/a");
@@ -682,12 +682,6 @@ class RecoveryScenarios {
                             () -> status(host),
                             status -> status.serving() && !status.role().equals("LEARNING"));
         }
-    }
-
-    /** A new ensemble raises its version a moment after its start; positions have history numbers from then on. */
-    private void awaitSemanticsVersion() {
-        await("the settings")
-                .until(() -> cli(1, "--json settings").out().contains("{\"name\":\"enforceAcls\",\"value\":1,"));
     }
 
     /** Waits until the peer's status has a note with these words. The peer must not serve then. */

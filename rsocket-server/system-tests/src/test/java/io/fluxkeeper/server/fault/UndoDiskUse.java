@@ -72,9 +72,6 @@ class UndoDiskUse {
                 .requestTimeout(SOON)
                 .start();
         try {
-            await().until(() -> client.admin().settings().block(SOON).settings().stream()
-                    .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
-                            && setting.value() == SemanticsVersion.known()));
             write(client, IntStream.range(0, znodes), valueBytes);
             long usedMax = 0;
             for (int quarter = 1; quarter < QUARTERS; quarter++) {

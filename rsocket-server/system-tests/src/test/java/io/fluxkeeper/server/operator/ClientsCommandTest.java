@@ -56,7 +56,6 @@ class ClientsCommandTest {
                 .block(SOON);
         server.ready().block(SOON);
         commands = new CommandLines(List.of(server.clientAddress()));
-        commands.awaitSettings();
     }
 
     @AfterEach

@@ -31,12 +31,6 @@ public record CommandLines(String address) {
         return withInput("", words);
     }
 
-    /** Waits until a new ensemble has raised its semantics version and enforces ACLs, shortly after startup. */
-    void awaitSettings() {
-        await().atMost(SOON)
-                .until(() -> run("--json", "settings").out().contains("{\"name\":\"enforceAcls\",\"value\":1,"));
-    }
-
     public Run withInput(String input, String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -42,11 +42,9 @@ class CopyCommandTest {
     private static CommandLines there;
 
     @BeforeAll
-    static void awaitSettings() {
+    static void connect() {
         here = new CommandLines(HERE.ensemble().addresses());
         there = new CommandLines(THERE.ensemble().addresses());
-        here.awaitSettings();
-        there.awaitSettings();
     }
 
     /** Returns the paths below {@code top} with their contents. */

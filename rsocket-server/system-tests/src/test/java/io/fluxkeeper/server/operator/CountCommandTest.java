@@ -30,7 +30,6 @@ class CountCommandTest {
     static void fill() {
         FluxkeeperClient client = FLUXKEEPER.client();
         commands = new CommandLines(FLUXKEEPER.ensemble().addresses());
-        commands.awaitSettings();
         client.raw().create("/app", new byte[7]).block(SOON);
         client.raw().create("/app/wide", null).block(SOON);
         for (int page = 0; page < 3; page++) {

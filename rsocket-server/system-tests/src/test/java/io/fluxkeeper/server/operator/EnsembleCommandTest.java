@@ -33,7 +33,6 @@ class EnsembleCommandTest {
         ensemble = EmbeddedEnsemble.start(3).block(SOON);
         ensemble.ready().block(SOON);
         commands = new CommandLines(ensemble.addresses());
-        commands.awaitSettings();
     }
 
     @AfterAll
@@ -173,7 +172,6 @@ class EnsembleCommandTest {
         try {
             shrinking.ready().block(SOON);
             CommandLines all = new CommandLines(shrinking.addresses());
-            all.awaitSettings();
             PeerId leader = shrinking.leader().orElseThrow();
             List<PeerId> order = shrinking.peers().stream()
                     .sorted(Comparator.comparing(leader::equals))

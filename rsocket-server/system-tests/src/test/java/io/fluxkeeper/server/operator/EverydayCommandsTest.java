@@ -30,7 +30,6 @@ class EverydayCommandsTest {
     @BeforeAll
     static void connect() {
         cli = new CommandLines(PEER.ensemble().addresses());
-        cli.awaitSettings();
     }
 
     private static String zxidOf(Run json) throws IOException {

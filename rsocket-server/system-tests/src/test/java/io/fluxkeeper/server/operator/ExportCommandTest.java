@@ -35,7 +35,6 @@ class ExportCommandTest {
         ensemble = EmbeddedEnsemble.start(1).block(SOON);
         ensemble.ready().block(SOON);
         shell = new CommandLines(ensemble.addresses());
-        shell.awaitSettings();
     }
 
     @AfterAll

@@ -30,7 +30,6 @@ class HandoverCommandTest {
                 .block(SOON);
         ensemble.ready().block(SOON);
         commands = new CommandLines(ensemble.addresses());
-        commands.awaitSettings();
     }
 
     @AfterEach

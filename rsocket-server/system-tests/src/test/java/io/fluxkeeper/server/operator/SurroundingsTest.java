@@ -52,7 +52,6 @@ class SurroundingsTest {
 
     @Test
     void mirrorNamesARefusalAndRereadsItsPasswordFile() throws IOException {
-        commands.awaitSettings();
         String operator =
                 "--token-file=" + PEER.ensemble().dataDirectory(new PeerId(1)).resolve("operator.token");
         commands.run("put", "/config", "one");

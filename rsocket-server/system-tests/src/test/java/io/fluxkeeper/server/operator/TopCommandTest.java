@@ -61,7 +61,6 @@ class TopCommandTest {
                 .block(SOON);
         ensemble.ready().block(SOON);
         commands = new CommandLines(List.of(peer(1).clientAddress()));
-        commands.awaitSettings();
     }
 
     @AfterAll

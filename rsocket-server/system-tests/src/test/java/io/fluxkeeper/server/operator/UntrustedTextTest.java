@@ -41,7 +41,6 @@ class UntrustedTextTest {
         server = FluxkeeperServer.builder().start().block(SOON);
         server.ready().block(SOON);
         commands = new CommandLines(List.of(server.clientAddress()));
-        commands.awaitSettings();
         client = FluxkeeperClient.builder()
                 .addresses(server.clientAddress().toString())
                 .authenticate("digest", HOSTILE + ":secret")

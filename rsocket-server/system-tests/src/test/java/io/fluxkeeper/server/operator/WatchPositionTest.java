@@ -31,7 +31,6 @@ class WatchPositionTest {
                 .block(SOON);
         server.ready().block(SOON);
         CommandLines commands = new CommandLines(List.of(server.clientAddress()));
-        commands.awaitSettings();
         assertThat(commands.run("create", "/a", "0").code()).isZero();
         for (int i = 1; i <= values; i++) {
             assertThat(commands.run("set", "/a", Integer.toString(i)).code()).isZero();

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.peer;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.PeerMessage;
@@ -11,7 +13,6 @@ import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
-import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.server.loop.BlobTasks;
@@ -35,7 +36,6 @@ import reactor.netty.resources.LoopResources;
 
 /** One peer's links, with a mailbox and a store that tests can inspect. */
 final class TestPeer implements AutoCloseable {
-    static final Duration WAIT = Waits.SOON;
 
     /** Fast retries, and timeouts that are generous enough for a loaded machine. */
     static final PeerLinksConfig.Timing TIMING = timing(Duration.ofSeconds(15), Duration.ofMinutes(1));
@@ -52,7 +52,7 @@ final class TestPeer implements AutoCloseable {
     }
 
     static ConditionFactory await() {
-        return Awaitility.await().pollInterval(Duration.ofMillis(5)).atMost(WAIT);
+        return Awaitility.await().pollInterval(Duration.ofMillis(5)).atMost(SOON);
     }
 
     final int id;
@@ -112,7 +112,7 @@ final class TestPeer implements AutoCloseable {
                 local -> new TestLoader(),
                 loops,
                 new PeerMeters(registry, id));
-        addresses.put(id, links.start().block(WAIT));
+        addresses.put(id, links.start().block(SOON));
         return this;
     }
 
@@ -146,7 +146,7 @@ final class TestPeer implements AutoCloseable {
 
     @Override
     public void close() {
-        links.stop().block(WAIT);
+        links.stop().block(SOON);
         options.tls.close();
         stores.close();
     }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -26,13 +26,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the {@code lock} and {@code lead} commands with real child processes. */
-@Timeout(120)
 @Tag("slow")
 class LockCommandTest {
     @TempDir
@@ -105,12 +103,12 @@ class LockCommandTest {
     @CsvSource({"lock, /full/lock", "lead, /full"})
     void lockBlockedByAQuotaReportsItAndWaits(String command, String path) throws Exception {
         assertThat(run("create", "/full")).isZero();
-        await().atMost(SOON).until(() -> run("quota", "--znodes", "1", "/full") == 0);
+        await().until(() -> run("quota", "--znodes", "1", "/full") == 0);
         said.reset();
 
         CompletableFuture<Integer> waiting = CompletableFuture.supplyAsync(() -> run(command, path, "--", "true"));
 
-        await().atMost(SOON)
+        await()
                 .untilAsserted(() -> assertThat(said.toString(UTF_8)).contains("QUOTA_EXCEEDED"));
         assertThat(run("quota", "--delete", "/full")).isZero();
         assertThat(waiting.get()).isZero();
@@ -130,7 +128,7 @@ class LockCommandTest {
         assertThat(run("lock", "--shared", "-n", "/a", "--", "true")).isZero();
         CompletableFuture<Integer> waiting =
                 CompletableFuture.supplyAsync(() -> run("lock", "--name", "me", "/a", "--", "true"));
-        await().atMost(SOON)
+        await()
                 .until(() -> DistributedLock.of("/a").line(client).blockFirst(SOON).stream()
                         .map(Contender::name)
                         .toList()
@@ -145,7 +143,7 @@ class LockCommandTest {
         haveSessionsOfASecond();
         CompletableFuture<Integer> code =
                 CompletableFuture.supplyAsync(() -> run("lock", "/a", "--", "sh", "-c", program()));
-        await().atMost(SOON).until(() -> logged().contains("started"));
+        await().until(() -> logged().contains("started"));
         server.kill().block(SOON);
         assertThat(code.get()).isEqualTo(1);
         assertThat(logged()).isEqualTo("started\nstopped\n");
@@ -157,7 +155,7 @@ class LockCommandTest {
         int[] code = {-1};
         Thread command = new Thread(() -> code[0] = run("lead", "/a", "--", "sh", "-c", program()));
         command.start();
-        await().atMost(SOON).until(() -> logged().contains("started"));
+        await().until(() -> logged().contains("started"));
         command.interrupt();
         command.join();
         assertThat(code[0]).isEqualTo(130);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.released;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,7 +27,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,6 @@ import reactor.core.publisher.Mono;
  */
 @Tag("slow")
 class ReleasedEnsembleTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String UNFINISHED = "unfinished ";
     private static final String SETTINGS = UNFINISHED + "settings ";
 
@@ -129,7 +128,7 @@ class ReleasedEnsembleTest {
         boolean guarded = released.ensemble().stream().anyMatch(line -> line.startsWith("znode " + GUARDED + " "));
         assertThat(refusedToStranger()).isEqualTo(guarded ? List.of(GUARDED) : List.of());
         FluxkeeperClient stranger = asStranger().withoutSession().connect().block(SOON);
-        await().atMost(SOON).untilAsserted(() -> assertThat(tree(stranger)).isEqualTo(tree(operator)));
+        await().untilAsserted(() -> assertThat(tree(stranger)).isEqualTo(tree(operator)));
         stranger.close().block(SOON);
     }
 

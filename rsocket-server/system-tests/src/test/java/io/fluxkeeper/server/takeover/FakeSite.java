@@ -1,11 +1,11 @@
 package io.fluxkeeper.server.takeover;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.connection.StreamErrors;
-import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
@@ -16,7 +16,6 @@ import io.rsocket.transport.netty.client.TcpClientTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +33,6 @@ import reactor.core.publisher.Mono;
 
 /** ZooKeeper's files and {@link FakeZooKeeper} ports, with peers that stand by in this JVM. The last server leads. */
 final class FakeSite implements AutoCloseable {
-    static final Duration PATIENCE = Waits.SOON;
     static final long ZXID = 0x1_0000_0010L;
 
     final List<Integer> ids;
@@ -136,7 +134,7 @@ final class FakeSite implements AutoCloseable {
     /** Ends a peer that stands by. */
     void stopPeer(int id) {
         peers.get(id).interrupt();
-        await().atMost(PATIENCE).until(() -> !peers.containsKey(id));
+        await().atMost(SOON).until(() -> !peers.containsKey(id));
     }
 
     List<Future<ServerConfig>> standBy() {
@@ -158,19 +156,19 @@ final class FakeSite implements AutoCloseable {
         return RSocketConnector.connectWith(TcpClientTransport.create("127.0.0.1", port(2, id)))
                 .flatMap(socket -> socket.onClose().thenReturn(""))
                 .onErrorResume(answer -> Mono.just(StreamErrors.describe(answer)))
-                .blockOptional(PATIENCE)
+                .blockOptional(SOON)
                 .orElseThrow();
     }
 
     void awaitStatus(String... parts) {
-        ids.forEach(id -> await().atMost(PATIENCE)
+        ids.forEach(id -> await().atMost(SOON)
                 .untilAsserted(() -> assertThat(status(id)).contains(parts)));
     }
 
     @Override
     public void close() {
         threads.shutdownNow();
-        assertThatCode(() -> threads.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThatCode(() -> threads.awaitTermination(SOON.toSeconds(), TimeUnit.SECONDS))
                 .doesNotThrowAnyException();
         takeOvers.forEach(TakeOver::complete);
         stopServers();

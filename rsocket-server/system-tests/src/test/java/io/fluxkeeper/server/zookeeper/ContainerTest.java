@@ -35,9 +35,8 @@ class ContainerTest {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        long version = SemanticsVersion.known(); // a new ensemble raises its version asynchronously
         settings.admin()
-                .changeSettings(Map.of(SemanticsVersion.SETTING, version, "containerCheckMillis", 100L))
+                .changeSettings(Map.of("containerCheckMillis", 100L))
                 .block(SOON);
         String address = server.zooKeeperAddress().orElseThrow().toString();
         try (ZooKeeper client = new ZooKeeper(address, 10_000, event -> {})) {

@@ -66,9 +66,7 @@ class ObserverStatsTest {
                 .connect()
                 .block(SOON);
         try {
-            await().ignoreExceptions()
-                    .untilAsserted(
-                            () -> { // a new ensemble first raises its semantics version
+            
                                 String address = client.admin()
                                         .members()
                                         .list()
@@ -78,9 +76,7 @@ class ObserverStatsTest {
                                         .address();
                                 client.admin()
                                         .members()
-                                        .change(Map.of(peer.value(), address + ":observer"))
-                                        .block(SOON);
-                            });
+                                        .change(Map.of(peer.value(), address + ":observer")).block(SOON);
         } finally {
             client.close().block(SOON);
         }

@@ -56,12 +56,8 @@ class RefusedClientTest {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        // This client's session counts too. The setting needs a semantics version that is raised soon after bootstrap.
-        await().ignoreExceptionsInstanceOf(BadRequestException.class)
-                .until(() -> operator.admin()
-                        .changeSettings(Map.of("sessionsMax", 2L))
-                        .thenReturn(true)
-                        .block(SOON));
+        // This client's session counts too.
+ operator.admin().changeSettings(Map.of("sessionsMax", 2L)).block(SOON);
         ZooKeeper first = new ZooKeeper(address, 10_000, event -> states.add(event.getState()));
         assertThat(nextState()).isEqualTo(KeeperState.SyncConnected);
         try (RawZooKeeper refused = new RawZooKeeper(address)) {

@@ -253,10 +253,7 @@ class ZooKeeperClientTest {
 
     @Test
     void ttlZnodeIsDeletedWhenItExpires() throws Exception {
-        await().atMost(SOON) // supported once the semantics version is raised, soon after bootstrap
-                .ignoreExceptionsInstanceOf(KeeperException.UnimplementedException.class)
-                .until(() -> client.create("/brief", null, OPEN, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 500)
-                        .equals("/brief"));
+        client.create("/brief", null, OPEN, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 500);
         String kept =
                 client.create("/kept-", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL, new Stat(), 3_600_000);
         await().until(() -> client.exists("/brief", false) == null);
@@ -273,12 +270,7 @@ class ZooKeeperClientTest {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        await().atMost(SOON) // supported once the semantics version is raised, soon after bootstrap
-                .ignoreExceptionsInstanceOf(BadRequestException.class)
-                .until(() -> operator.admin()
-                        .changeSettings(Map.of("sessionTimeoutMillisMax", 90_000L))
-                        .thenReturn(true)
-                        .block(SOON));
+        operator.admin().changeSettings(Map.of("sessionTimeoutMillisMax", 90_000L)).block(SOON);
         operator.close().block(SOON);
         try (ZooKeeper patient = new ZooKeeper(address(), 90_000, event -> {})) {
             patient.exists("/", false);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.samples.liveconfig;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
-import io.fluxkeeper.core.timeout.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -19,7 +19,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -30,7 +29,6 @@ import java.util.stream.StreamSupport;
 
 /** Runs the packaged jar in a child process, as the sample's README describes. */
 final class RunningSample implements AutoCloseable {
-    static final Duration PATIENCE = Waits.SOON;
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern ADDRESS = Pattern.compile("Open (http://127\\.0\\.0\\.1:\\d+)");
@@ -54,7 +52,7 @@ final class RunningSample implements AutoCloseable {
                 .outputTo(output)
                 .start();
         try {
-            await().atMost(PATIENCE)
+            await().atMost(SOON)
                     .until(() -> !process.isAlive()
                             || ADDRESS.matcher(process.output()).find());
             Matcher said = ADDRESS.matcher(process.output());
@@ -73,7 +71,7 @@ final class RunningSample implements AutoCloseable {
     /** Opens the event stream that a page would receive. */
     States states() throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(page.resolve("/events"))
-                .timeout(PATIENCE)
+                .timeout(SOON)
                 .build();
         return new States(http.send(request, BodyHandlers.ofLines()));
     }
@@ -98,7 +96,7 @@ final class RunningSample implements AutoCloseable {
         HttpRequest request = HttpRequest.newBuilder(page.resolve(path))
                 .method(method, BodyPublishers.ofString(body))
                 .header("Content-Type", "text/plain;charset=UTF-8")
-                .timeout(PATIENCE)
+                .timeout(SOON)
                 .build();
         return http.send(request, BodyHandlers.ofString());
     }
@@ -106,7 +104,7 @@ final class RunningSample implements AutoCloseable {
     /** Stops the process gracefully, as Ctrl+C does, and returns its output. */
     String end() {
         process.terminate();
-        process.awaitExit(PATIENCE);
+        process.awaitExit(SOON);
         return process.output();
     }
 

@@ -80,8 +80,6 @@ class ExportTest {
                 .connect()
                 .block(SOON);
         try (ZooKeeper client = connect(peer.zooKeeperAddress().orElseThrow().toString())) {
-            await().until(() -> operator.admin().settings().block(SOON).settings().stream()
-                    .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
             TreePopulator.createRules(client);
             TREE.fill(client, 300);
             TREE.change(client);

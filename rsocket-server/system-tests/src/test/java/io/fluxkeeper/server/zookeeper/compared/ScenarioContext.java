@@ -1,17 +1,16 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
-import io.fluxkeeper.core.timeout.Waits;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The context of one scenario run: the server, the participating clients, and their recorded results. */
 final class ScenarioContext implements AutoCloseable {
-    static final Duration SOON = Waits.SOON;
 
     private static final int TIMEOUT_MILLIS = 30_000;
 

@@ -1,12 +1,12 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
-import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.migration.ZooKeeperFence;
@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +28,6 @@ import org.apache.zookeeper.ZooKeeper;
 
 /** Real ZooKeeper servers, each with a peer beside it that is configured as the manual says. All are processes. */
 final class TakeOverSite implements AutoCloseable {
-    static final Duration PATIENCE = Waits.SOON;
     static final String READY = "ready to take over";
     static final String COMPLETE = "The take-over is complete";
 
@@ -201,7 +199,7 @@ final class TakeOverSite implements AutoCloseable {
     }
 
     void awaitLog(int id, String text) {
-        await().atMost(PATIENCE)
+        await().atMost(SOON)
                 .failFast("peer " + id + " has exited; see " + directory, () -> !peer(id).isAlive())
                 .untilAsserted(() -> assertThat(peer(id).output()).contains(text));
     }
@@ -217,18 +215,18 @@ final class TakeOverSite implements AutoCloseable {
 
     void awaitServing() {
         await("all servers in " + directory + " serve")
-                .atMost(PATIENCE)
+                .atMost(SOON)
                 .until(() -> ids.stream().allMatch(id -> word(id, "srvr").contains("Mode: ")));
     }
 
     void awaitTakeOver() {
         await("all peers in " + directory + " serve")
-                .atMost(PATIENCE)
+                .atMost(SOON)
                 .until(() -> ids.stream().allMatch(id -> word(id, "srvr").contains("Fluxkeeper")));
     }
 
     int leader() {
-        return await().atMost(PATIENCE)
+        return await().atMost(SOON)
                 .until(
                         () -> ids.stream()
                                 .filter(id -> word(id, "srvr").contains("Mode: leader"))
@@ -246,7 +244,7 @@ final class TakeOverSite implements AutoCloseable {
     }
 
     static void awaitConnected(ZooKeeper client) {
-        await().atMost(PATIENCE)
+        await().atMost(SOON)
                 .ignoreException(KeeperException.ConnectionLossException.class)
                 .until(() -> client.exists("/", false) != null);
     }

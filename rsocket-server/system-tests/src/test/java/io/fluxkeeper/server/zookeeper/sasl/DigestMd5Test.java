@@ -66,7 +66,7 @@ class DigestMd5Test {
                 .start()
                 .block(SOON);
         try {
-            awaitEnforcedLists(server);
+            server.ready().block(SOON);
             assertThat(SaslClients.run(
                             SaslClients.class,
                             directory.resolve("clients.log"),
@@ -92,15 +92,4 @@ class DigestMd5Test {
         }
     }
 
-    /** A new ensemble starts enforcing ACLs soon after bootstrap. */
-    static void awaitEnforcedLists(FluxkeeperServer server) {
-        server.ready().block(SOON);
-        FluxkeeperClient client = FluxkeeperClient.builder()
-                .addresses(server.clientAddress().toString())
-                .connect()
-                .block(SOON);
-        await().until(() -> client.admin().settings().block(SOON).settings().stream()
-                .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
-        client.close().block(SOON);
-    }
 }

@@ -57,7 +57,7 @@ final class KerberosProcess {
                 .set(ConfigKey.REMOVE_REALM, "true")
                 .start()
                 .block(SOON);
-        DigestMd5Test.awaitEnforcedLists(server);
+        server.ready().block(SOON);
         SaslClients.comeAndSay(
                 server.zooKeeperAddress().orElseThrow().toString(), all.subList(all.indexOf("--") + 1, all.size()));
         server.stop().block(SOON);
