@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -56,8 +56,7 @@ class RevertTest {
     @BeforeAll
     static void start() {
         peer = new SinglePeerEnsemble(
-                data,
-                server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0").set(ConfigKey.COMMIT_INTERVAL, "100ms"));
+                data, server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0").set(ConfigKey.COMMIT_INTERVAL, "100ms"));
         client = peer.client("digest", "anna:secret");
     }
 
@@ -183,8 +182,8 @@ class RevertTest {
 
     @Test
     void valuesLargerThanAReplyComeBackWhole() {
-        SinglePeerEnsemble small = new SinglePeerEnsemble(
-                null, server -> server.set(ConfigKey.REPLY_BYTES_MAX, "64KiB"));
+        SinglePeerEnsemble small =
+                new SinglePeerEnsemble(null, server -> server.set(ConfigKey.REPLY_BYTES_MAX, "64KiB"));
         try (small) {
             FluxkeeperClient writer = small.client();
             byte[] value = new byte[700_000];

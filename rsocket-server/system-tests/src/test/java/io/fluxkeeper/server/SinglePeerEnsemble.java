@@ -11,7 +11,6 @@ import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.protocol.ErrorCode;
-import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,16 +47,13 @@ public final class SinglePeerEnsemble implements AutoCloseable {
     }
 
     /** @param more additional server settings */
-    SinglePeerEnsemble(
-            @Nullable Path data,
-            UnaryOperator<FluxkeeperServer.Builder> more) {
+    SinglePeerEnsemble(@Nullable Path data, UnaryOperator<FluxkeeperServer.Builder> more) {
         this.data = data;
         FluxkeeperServer.Builder builder = FluxkeeperServer.builder().set(ConfigKey.ZOOKEEPER_PORT, "0");
         server = more.apply(data == null ? builder : builder.dataDirectory(data))
                 .start()
                 .block(SOON);
         server.ready().block(SOON);
-        
     }
 
     public FluxkeeperServer server() {

@@ -189,13 +189,11 @@ class SubtreeHoldersTest {
                                 ? Mono.error(new IllegalStateException("no\u001b[2J address"))
                                 : Mono.never())
                 .subscribe());
-        await()
-                .untilAsserted(() -> assertThat(
-                                normalized(commands.run("holders", "/mail").out()))
-                        .contains("queue /mail/out: 1 ready, 1 running, 1 failed, 1 consumer;")
-                        .containsPattern(
-                                "! element 500-0000000000\\S* has failed permanently: .*no\\\\u001b\\[2J address")
-                        .contains("works AGE - HOST element 500-0000000001"));
+        await().untilAsserted(() -> assertThat(
+                        normalized(commands.run("holders", "/mail").out()))
+                .contains("queue /mail/out: 1 ready, 1 running, 1 failed, 1 consumer;")
+                .containsPattern("! element 500-0000000000\\S* has failed permanently: .*no\\\\u001b\\[2J address")
+                .contains("works AGE - HOST element 500-0000000001"));
     }
 
     @Test

@@ -111,7 +111,8 @@ class TlsTest {
                         .set(ConfigKey.ZOOKEEPER_WORDS, "ruok, srvr")
                         .set(ConfigKey.TLS_CLIENT_CERTIFICATES, theirs)
                         .set(ConfigKey.ADMIN, "127.0.0.1:0")
-                        .set(ConfigKey.SUPER, "x509:CN=ann")); }
+                        .set(ConfigKey.SUPER, "x509:CN=ann"));
+    }
 
     /** The certificate names {@code localhost} and also 127.0.0.1, which must not make up for a wrong name. */
     @ParameterizedTest

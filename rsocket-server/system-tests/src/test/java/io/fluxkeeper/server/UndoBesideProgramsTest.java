@@ -49,8 +49,7 @@ class UndoBesideProgramsTest {
 
     @BeforeAll
     static void start() {
-        peer = new SinglePeerEnsemble(
-                data, server -> server.set(ConfigKey.REQUEST_BYTES_MAX, "32KiB"));
+        peer = new SinglePeerEnsemble(data, server -> server.set(ConfigKey.REQUEST_BYTES_MAX, "32KiB"));
         client = peer.client();
         cli = new CommandLines(peer.address());
     }

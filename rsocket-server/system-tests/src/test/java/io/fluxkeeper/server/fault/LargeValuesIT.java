@@ -10,7 +10,6 @@ import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NotFreshEnoughException;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
@@ -75,7 +74,8 @@ class LargeValuesIT {
     }
 
     private static FluxkeeperClient connect(String... addresses) {
-        return FluxkeeperClient.builder() .addresses(addresses)
+        return FluxkeeperClient.builder()
+                .addresses(addresses)
                 .sessionTimeout(Duration.ofSeconds(60))
                 .requestTimeout(SOON)
                 .connect()

@@ -213,7 +213,7 @@ class RecoveryScenarios {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void aWatchDoesNotResumeAfterTheServiceWasEmptied(String algorithm) throws Exception {
         startThree(algorithm);
-        
+
         call(1, client -> client.raw().set("/a", new byte[1]));
         String address = peers.get(1).clientAddress;
         String printed = run(0, CLI, "-c", address, "watch", "--from", "0:0", "--count", "2", "/a");

@@ -1,8 +1,5 @@
 package io.fluxkeeper.server.operator;
 
-import static io.fluxkeeper.core.timeout.Waits.SOON;
-import static org.awaitility.Awaitility.await;
-
 import io.fluxkeeper.client.cli.Cli;
 import io.fluxkeeper.server.config.HostPort;
 import java.io.ByteArrayInputStream;

@@ -108,8 +108,7 @@ class LockCommandTest {
 
         CompletableFuture<Integer> waiting = CompletableFuture.supplyAsync(() -> run(command, path, "--", "true"));
 
-        await()
-                .untilAsserted(() -> assertThat(said.toString(UTF_8)).contains("QUOTA_EXCEEDED"));
+        await().untilAsserted(() -> assertThat(said.toString(UTF_8)).contains("QUOTA_EXCEEDED"));
         assertThat(run("quota", "--delete", "/full")).isZero();
         assertThat(waiting.get()).isZero();
     }
@@ -128,11 +127,10 @@ class LockCommandTest {
         assertThat(run("lock", "--shared", "-n", "/a", "--", "true")).isZero();
         CompletableFuture<Integer> waiting =
                 CompletableFuture.supplyAsync(() -> run("lock", "--name", "me", "/a", "--", "true"));
-        await()
-                .until(() -> DistributedLock.of("/a").line(client).blockFirst(SOON).stream()
-                        .map(Contender::name)
-                        .toList()
-                        .equals(List.of("", "me")));
+        await().until(() -> DistributedLock.of("/a").line(client).blockFirst(SOON).stream()
+                .map(Contender::name)
+                .toList()
+                .equals(List.of("", "me")));
         lease.release().block(SOON);
         assertThat(waiting.get()).isZero();
         client.close().block(SOON);

@@ -161,8 +161,8 @@ final class FakeSite implements AutoCloseable {
     }
 
     void awaitStatus(String... parts) {
-        ids.forEach(id -> await().atMost(SOON)
-                .untilAsserted(() -> assertThat(status(id)).contains(parts)));
+        ids.forEach(id ->
+                await().atMost(SOON).untilAsserted(() -> assertThat(status(id)).contains(parts)));
     }
 
     @Override

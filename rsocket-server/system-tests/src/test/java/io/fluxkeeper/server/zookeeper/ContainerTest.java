@@ -4,7 +4,6 @@ import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.nio.file.Path;
@@ -35,9 +34,7 @@ class ContainerTest {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        settings.admin()
-                .changeSettings(Map.of("containerCheckMillis", 100L))
-                .block(SOON);
+        settings.admin().changeSettings(Map.of("containerCheckMillis", 100L)).block(SOON);
         String address = server.zooKeeperAddress().orElseThrow().toString();
         try (ZooKeeper client = new ZooKeeper(address, 10_000, event -> {})) {
             CountDownLatch deleted = new CountDownLatch(1);

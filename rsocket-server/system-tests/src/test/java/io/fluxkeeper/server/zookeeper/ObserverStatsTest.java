@@ -66,17 +66,18 @@ class ObserverStatsTest {
                 .connect()
                 .block(SOON);
         try {
-            
-                                String address = client.admin()
-                                        .members()
-                                        .list()
-                                        .block(SOON)
-                                        .members()
-                                        .get(peer.value() - 1)
-                                        .address();
-                                client.admin()
-                                        .members()
-                                        .change(Map.of(peer.value(), address + ":observer")).block(SOON);
+
+            String address = client.admin()
+                    .members()
+                    .list()
+                    .block(SOON)
+                    .members()
+                    .get(peer.value() - 1)
+                    .address();
+            client.admin()
+                    .members()
+                    .change(Map.of(peer.value(), address + ":observer"))
+                    .block(SOON);
         } finally {
             client.close().block(SOON);
         }

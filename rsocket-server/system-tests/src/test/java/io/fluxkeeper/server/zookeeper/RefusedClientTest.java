@@ -2,9 +2,7 @@ package io.fluxkeeper.server.zookeeper;
 
 import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -57,7 +55,7 @@ class RefusedClientTest {
                 .connect()
                 .block(SOON);
         // This client's session counts too.
- operator.admin().changeSettings(Map.of("sessionsMax", 2L)).block(SOON);
+        operator.admin().changeSettings(Map.of("sessionsMax", 2L)).block(SOON);
         ZooKeeper first = new ZooKeeper(address, 10_000, event -> states.add(event.getState()));
         assertThat(nextState()).isEqualTo(KeeperState.SyncConnected);
         try (RawZooKeeper refused = new RawZooKeeper(address)) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -270,7 +269,9 @@ class ZooKeeperClientTest {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        operator.admin().changeSettings(Map.of("sessionTimeoutMillisMax", 90_000L)).block(SOON);
+        operator.admin()
+                .changeSettings(Map.of("sessionTimeoutMillisMax", 90_000L))
+                .block(SOON);
         operator.close().block(SOON);
         try (ZooKeeper patient = new ZooKeeper(address(), 90_000, event -> {})) {
             patient.exists("/", false);

@@ -7,7 +7,6 @@ import static io.fluxkeeper.server.zookeeper.compared.ImportTest.tool;
 import static io.fluxkeeper.server.zookeeper.compared.TreePopulator.OPEN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.backup.BackupReader;

@@ -2,9 +2,7 @@ package io.fluxkeeper.server.zookeeper.sasl;
 
 import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.nio.file.Files;
@@ -91,5 +89,4 @@ class DigestMd5Test {
             server.stop().block(SOON);
         }
     }
-
 }
