@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastAcl the ACL that the znode in {@code then} had when it was deleted, or that of an ancestor that has closed it since;
  *     null if the znode was open to all by then,
  *     or still exists
- * @param since null unless changes were requested and {@code then} is present, and from a peer of release 0.5.0
+ * @param since null unless changes were requested and {@code then} is present
  */
 public record PastEntry(
         ZnodePath path,
@@ -36,7 +36,7 @@ public record PastEntry(
      * @param aversion the highest ACL version that the path has had
      * @param deleted the transaction that deleted it; null if it still exists
      * @param increased whether its data is a number, and the current data is a higher one
-     * @param expired whether it was deleted because its TTL had run out; always false from a peer before release 0.7.0
+     * @param expired whether it was deleted because its TTL had run out
      */
     public record Since(
             int version,

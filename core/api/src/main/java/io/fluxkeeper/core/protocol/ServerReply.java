@@ -204,7 +204,7 @@ public sealed interface ServerReply {
      * @param gaps in a partial read, the paths at or below which znodes may be missing without an entry; null if there are none
      * @param restorePointMillis if the page is incomplete, the nearest earlier time at which the subtree is whole; null if none is known
      * @param timeline if requested, the latest and the largest events, newest first
-     * @param limits present if the request named no point, unless the peer runs release 0.5.0
+     * @param limits present if the request named no point
      * @param summary takes the place of {@code timeline} if the request has a query
      */
     record Past(

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestBytesMax the largest request that the connection accepts; null if there is no limit
  * @param undoableBytes the size of the largest delete that the undo log is sure to keep; null if it keeps any
  * @param diskFull whether a delete may shrink the undo log, to free disk space
- * @param usage null from a peer before release 0.7.0, and for a client that may not shorten the past
+ * @param usage null for a client that may not shorten the past
  */
 public record UndoLimits(
         int semanticsVersion,
