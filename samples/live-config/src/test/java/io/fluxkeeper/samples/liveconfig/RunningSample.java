@@ -70,9 +70,8 @@ final class RunningSample implements AutoCloseable {
 
     /** Opens the event stream that a page would receive. */
     States states() throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(page.resolve("/events"))
-                .timeout(SOON)
-                .build();
+        HttpRequest request =
+                HttpRequest.newBuilder(page.resolve("/events")).timeout(SOON).build();
         return new States(http.send(request, BodyHandlers.ofLines()));
     }
 
