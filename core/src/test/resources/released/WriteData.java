@@ -135,7 +135,7 @@ final class WriteData {
         largeValues(first, "/large");
         recipes(first, "/recipes");
         resetBusyValue(first, Unfinished.BUSY.get(0));
-        first.changeSettings(Map.of("zooKeeperExistsAcl", 0L)).block(PATIENCE);
+        first.admin().changeSettings(Map.of("zooKeeperExistsAcl", 0L)).block(PATIENCE);
         loseSession(first);
         first.close().block(PATIENCE); // an ended session with ephemerals
         for (int id = 1; id <= 3; id++) {
@@ -165,91 +165,91 @@ final class WriteData {
     }
 
     private static long semanticsVersion(FluxkeeperClient client) {
-        return client.settings().block(PATIENCE).settings().stream()
+        return client.admin().settings().block(PATIENCE).settings().stream()
                 .filter(setting -> setting.name().equals(SemanticsVersion.SETTING))
                 .mapToLong(ServerReply.SettingValue::value)
                 .sum();
     }
 
     private static void contents(FluxkeeperClient client) {
-        client.create("/config", null).block(PATIENCE);
-        client.create("/config/clock", text("")).block(PATIENCE);
-        client.create("/config/empty", new byte[0]).block(PATIENCE);
-        client.create("/config/null", null).block(PATIENCE);
+        client.raw().create("/config", null).block(PATIENCE);
+        client.raw().create("/config/clock", text("")).block(PATIENCE);
+        client.raw().create("/config/empty", new byte[0]).block(PATIENCE);
+        client.raw().create("/config/null", null).block(PATIENCE);
         Random random = new Random(1);
         for (int size : new int[] {1, 100, 700}) {
             byte[] bytes = new byte[size];
             random.nextBytes(bytes);
-            client.create("/config/bytes-" + size, bytes).block(PATIENCE);
+            client.raw().create("/config/bytes-" + size, bytes).block(PATIENCE);
         }
-        client.create("/config/long", text("seventy thousand ".repeat(4_118))).block(PATIENCE);
-        client.create("/очередь", text("кириллица")).block(PATIENCE);
-        client.create("/設定", text("日本語")).block(PATIENCE);
-        client.create("/設定/naïve name with blanks", text("😀")).block(PATIENCE);
-        client.create("/queue", null).block(PATIENCE);
+        client.raw().create("/config/long", text("seventy thousand ".repeat(4_118))).block(PATIENCE);
+        client.raw().create("/очередь", text("кириллица")).block(PATIENCE);
+        client.raw().create("/設定", text("日本語")).block(PATIENCE);
+        client.raw().create("/設定/naïve name with blanks", text("😀")).block(PATIENCE);
+        client.raw().create("/queue", null).block(PATIENCE);
         for (int i = 0; i < 12; i++) {
             for (String queue : QUEUES) {
-                client.create(queue, text("job " + i), CreateMode.PERSISTENT_SEQUENTIAL)
+                client.raw().create(queue, text("job " + i), CreateMode.PERSISTENT_SEQUENTIAL)
                         .block(PATIENCE);
             }
         }
-        for (String name : client.children("/queue").block(PATIENCE).names().subList(3, 20)) {
-            client.delete("/queue/" + name).block(PATIENCE);
+        for (String name : client.raw().children("/queue").block(PATIENCE).names().subList(3, 20)) {
+            client.raw().delete("/queue/" + name).block(PATIENCE);
         }
         for (int i = 0; i < 5; i++) {
-            client.set("/config/bytes-1", text("version " + i), i).block(PATIENCE);
+            client.raw().set("/config/bytes-1", text("version " + i), i, false).block(PATIENCE);
         }
-        client.multi(List.of(
+        client.raw().multi(List.of(
                         new Operation.Create("/multi", text("a"), CreateMode.PERSISTENT, null),
                         new Operation.Create("/multi/child", null, CreateMode.PERSISTENT, null),
                         new Operation.SetData(ZnodePath.of("/multi"), text("b"), 0)))
                 .block(PATIENCE);
         List<Acl> acl = List.of(new Acl(Acl.READ, Identity.ANYONE), new Acl(Acl.ALL, new Identity("digest", "me:x")));
-        client.multi(List.of(new Operation.Create("/config/acl", null, CreateMode.PERSISTENT, acl)))
+        client.raw().multi(List.of(new Operation.Create("/config/acl", null, CreateMode.PERSISTENT, acl)))
                 .block(PATIENCE);
-        client.setQuota("/queue", new QuotaLimits(5L, null, 500L, 50_000L)).block(PATIENCE);
-        client.create("/живые", null).block(PATIENCE);
+        client.admin().setQuota("/queue", new QuotaLimits(5L, null, 500L, 50_000L)).block(PATIENCE);
+        client.raw().create("/живые", null).block(PATIENCE);
         ephemerals(client, "/multi");
     }
 
     /** Users, lists that name them, and znodes that the ensemble deletes one day. */
     private void access(FluxkeeperClient client) throws Exception {
-        client.users().add("anna", "secret").block(PATIENCE);
-        client.users().addToken("anna", "backup").block(PATIENCE);
-        client.users().add("bert", null).block(PATIENCE);
-        client.users().add("carl", "secret").block(PATIENCE);
-        client.users().remove("carl").block(PATIENCE);
+        client.admin().users().add("anna", "secret").block(PATIENCE);
+        client.admin().users().addToken("anna", "backup").block(PATIENCE);
+        client.admin().users().add("bert", null).block(PATIENCE);
+        client.admin().users().add("carl", "secret").block(PATIENCE);
+        client.admin().users().remove("carl").block(PATIENCE);
         List<Acl> annas = List.of(new Acl(Acl.ALL, new Identity("user", "anna")), new Acl(0, Identity.ANYONE));
         FluxkeeperClient anna = connect(true, "user", "anna:secret");
-        anna.create("/anna", text("hers"), CreateMode.PERSISTENT, annas).block(PATIENCE);
+        anna.raw().create(CreateSpec.of("/anna").data(text("hers")).acl(annas)).block(PATIENCE);
         anna.close().block(PATIENCE);
-        client.setAcl("/config/empty", annas, 0).block(PATIENCE);
-        client.setAcl("/config/empty", null, 1).block(PATIENCE);
+        client.raw().setAcl("/config/empty", annas, 0).block(PATIENCE);
+        client.raw().setAcl("/config/empty", null, 1).block(PATIENCE);
         List<Acl> subjects = List.of(
                 new Acl(Acl.ALL, new Identity("x509", "CN=ann,O=Example")),
                 new Acl(Acl.READ, new Identity("ip", "10.0.0.0/8")),
                 new Acl(Acl.READ, new Identity("sasl", "hbase")));
-        client.create("/subjects", text("theirs"), CreateMode.PERSISTENT, subjects).block(PATIENCE);
+        client.raw().create(CreateSpec.of("/subjects").data(text("theirs")).acl(subjects)).block(PATIENCE);
 
-        client.create(CreateSpec.of("/config/long-lived")
+        client.raw().create(CreateSpec.of("/config/long-lived")
                         .timeToLive(Duration.ofMillis(Operation.Create.TTL_MILLIS_MAX)))
                 .block(PATIENCE);
-        client.create(CreateSpec.of("/config/brief").timeToLive(Duration.ofMillis(1)))
+        client.raw().create(CreateSpec.of("/config/brief").timeToLive(Duration.ofMillis(1)))
                 .block(PATIENCE);
-        await("its time is over", () -> client.exists("/config/brief").block(PATIENCE) == null);
+        await("its time is over", () -> client.raw().exists("/config/brief").block(PATIENCE) == null);
     }
 
     /** Values that stay in the journal: at the threshold, replaced, deleted, and too long for one message between peers. */
     private static void largeValues(FluxkeeperClient client, String parent) {
-        client.create(parent, null).block(PATIENCE);
+        client.raw().create(parent, null).block(PATIENCE);
         for (int size : new int[] {511, 512, 5_000, 2_100_000}) {
-            client.create(parent + "/" + size, pattern(size)).block(PATIENCE);
+            client.raw().create(parent + "/" + size, pattern(size)).block(PATIENCE);
         }
-        client.create(parent + "/replaced", pattern(3_000)).block(PATIENCE);
-        client.set(parent + "/replaced", pattern(4_000)).block(PATIENCE);
-        client.create(parent + "/deleted", pattern(6_000)).block(PATIENCE);
-        client.delete(parent + "/deleted").block(PATIENCE);
-        client.multi(List.of(
+        client.raw().create(parent + "/replaced", pattern(3_000)).block(PATIENCE);
+        client.raw().set(parent + "/replaced", pattern(4_000)).block(PATIENCE);
+        client.raw().create(parent + "/deleted", pattern(6_000)).block(PATIENCE);
+        client.raw().delete(parent + "/deleted").block(PATIENCE);
+        client.raw().multi(List.of(
                         new Operation.Create(parent + "/first", pattern(1_000), CreateMode.PERSISTENT, null),
                         new Operation.Create(parent + "/second", pattern(2_000), CreateMode.EPHEMERAL, null)))
                 .block(PATIENCE);
@@ -259,7 +259,7 @@ final class WriteData {
     private static void recipes(FluxkeeperClient client, String parent) {
         ZnodePath lock = ZnodePath.of(parent + "/lock");
         ZnodePath queue = ZnodePath.of(parent + "/queue");
-        Zxid token = client.multi(List.of(
+        Zxid token = client.raw().multi(List.of(
                         new RecipeOperation.Put(ZnodePath.of(parent + "/value"), pattern(700)),
                         new RecipeOperation.Lock(lock, LockKind.EXCLUSIVE, 1, 1, text("released")),
                         new RecipeOperation.Lock(ZnodePath.of(parent + "/permits"), LockKind.PERMIT, 2, 5, pattern(600)),
@@ -268,15 +268,15 @@ final class WriteData {
                         new RecipeOperation.Enqueue(queue, text("\"later\""), 1, RecipeOperation.DELAY_MILLIS_MAX, 9)))
                 .block(PATIENCE)
                 .zxid();
-        ZnodePath holder = lock.child(client.children(lock.value()).block(PATIENCE).names().get(0));
-        client.multi(List.of(
+        ZnodePath holder = lock.child(client.raw().children(lock.value()).block(PATIENCE).names().get(0));
+        client.raw().multi(List.of(
                         new RecipeOperation.Held(holder, token),
                         new RecipeOperation.Add(ZnodePath.of(parent + "/counter"), -7L),
                         new RecipeOperation.Unlock(lock, token),
                         new RecipeOperation.Leave(queue, token, List.of())))
                 .block(PATIENCE);
 
-        client.multi(List.of(
+        client.raw().multi(List.of(
                         new RecipeOperation.Lock(ZnodePath.of(parent + "/tried"), LockKind.SHARED, 1, 1, null, true),
                         new Operation.Create(parent + "/restored", null, CreateMode.PERSISTENT, null),
                         new RecipeOperation.Versions(ZnodePath.of(parent + "/restored"), 41, 7)))
@@ -300,12 +300,12 @@ final class WriteData {
     private static void inheritedAcls(FluxkeeperClient client, String parent) {
         List<Acl> acl = List.of(
                 new Acl(Acl.READ | Acl.CREATE, new Identity("user", "anna")), new Acl(Acl.READ, Identity.ANYONE));
-        client.create(parent, null, CreateMode.PERSISTENT, acl).block(PATIENCE);
+        client.raw().create(CreateSpec.of(parent).data(null).acl(acl)).block(PATIENCE);
         for (CreateOption option : List.of(CreateOption.INHERIT_ACL, CreateOption.CREATORS_ACL)) {
-            client.create(new CreateSpec(parent + "/" + option, null, CreateMode.PERSISTENT, null, null, Set.of(option)))
+            client.raw().create(new CreateSpec(parent + "/" + option, null, CreateMode.PERSISTENT, null, null, Set.of(option)))
                     .block(PATIENCE);
         }
-        client.multi(List.of(new RecipeOperation.Lock(ZnodePath.of(parent + "/lock"), LockKind.EXCLUSIVE, 1, 1, null)))
+        client.raw().multi(List.of(new RecipeOperation.Lock(ZnodePath.of(parent + "/lock"), LockKind.EXCLUSIVE, 1, 1, null)))
                 .block(PATIENCE);
     }
 
@@ -320,12 +320,12 @@ final class WriteData {
                 .connect()
                 .block(PATIENCE);
         FluxkeeperClient anna = connect(true, "user", "anna:secret");
-        anonymous.createWithParents(path, null).block(PATIENCE);
+        anonymous.raw().create(CreateSpec.of(path).withParents()).block(PATIENCE);
         for (int i = 0; i < 40; i++) {
-            anonymous.set(path, pattern(i < 10 ? i : 100_000 + i)).block(PATIENCE);
+            anonymous.raw().set(path, pattern(i < 10 ? i : 100_000 + i)).block(PATIENCE);
         }
         set(anonymous, path, "before the reset");
-        anonymous.create(path + "-before", null).block(PATIENCE);
+        anonymous.raw().create(path + "-before", null).block(PATIENCE);
         set(anna, path, "reset");
         set(operator, path, "reset again");
         anonymous.close().then(anna.close()).block(PATIENCE);
@@ -342,10 +342,10 @@ final class WriteData {
 
     /** The reply table keeps the refusal. */
     private static void exceedQuota(FluxkeeperClient client) {
-        client.create("/limited", null).block(PATIENCE);
-        client.setQuota("/limited", new QuotaLimits(null, null, 1L, null)).block(PATIENCE);
+        client.raw().create("/limited", null).block(PATIENCE);
+        client.admin().setQuota("/limited", new QuotaLimits(null, null, 1L, null)).block(PATIENCE);
         try {
-            client.create("/limited/child", null).block(PATIENCE);
+            client.raw().create("/limited/child", null).block(PATIENCE);
             throw new IllegalStateException("the quota was not enforced");
         } catch (io.fluxkeeper.client.RefusedException refused) {
             if (refused.code() != ErrorCode.QUOTA_EXCEEDED) {
@@ -368,11 +368,11 @@ final class WriteData {
         await("the semantics version has risen", () -> semanticsVersion(client) == SemanticsVersion.known());
         int follower = follower();
         String observer = "127.0.0.1:" + ports.get(follower - 1) + ":" + ports.get(follower + 2) + ":observer";
-        client.members().change(Map.of(follower, observer)).block(PATIENCE);
-        client.create("/after-the-change", null).block(PATIENCE);
+        client.admin().members().change(Map.of(follower, observer)).block(PATIENCE);
+        client.raw().create("/after-the-change", null).block(PATIENCE);
         for (int i = 0; i < 300; i++) { // seals blocks of both logs
-            client.create("/replaced-" + i, pattern(400)).block(PATIENCE);
-            client.delete("/replaced-" + i).block(PATIENCE);
+            client.raw().create("/replaced-" + i, pattern(400)).block(PATIENCE);
+            client.raw().delete("/replaced-" + i).block(PATIENCE);
         }
         client.close().block(PATIENCE);
         for (int id = 1; id <= 3; id++) {
@@ -409,7 +409,7 @@ final class WriteData {
         List<FluxkeeperClient> found = new ArrayList<>();
         await("a user has found peer " + peer, () -> {
             FluxkeeperClient anna = connect(true, "user", "anna:secret");
-            if (anna.status().block(PATIENCE).peer().value() == peer) {
+            if (anna.admin().status().block(PATIENCE).peer().value() == peer) {
                 return found.add(anna);
             }
             anna.close().block(PATIENCE);
@@ -419,9 +419,9 @@ final class WriteData {
     }
 
     private static void ephemerals(FluxkeeperClient client, String parent) {
-        client.create(parent + "/one", text("alive"), CreateMode.EPHEMERAL).block(PATIENCE);
+        client.raw().create(parent + "/one", text("alive"), CreateMode.EPHEMERAL).block(PATIENCE);
         for (int i = 0; i < 3; i++) {
-            client.create(parent + "/member-", null, CreateMode.EPHEMERAL_SEQUENTIAL)
+            client.raw().create(parent + "/member-", null, CreateMode.EPHEMERAL_SEQUENTIAL)
                     .block(PATIENCE);
         }
     }
@@ -433,19 +433,19 @@ final class WriteData {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        await("the ephemeral is there", () -> watching.exists("/multi/lost").block(PATIENCE) != null);
+        await("the ephemeral is there", () -> watching.raw().exists("/multi/lost").block(PATIENCE) != null);
         holder.destroyForcibly().waitFor();
-        await("its session has expired", () -> watching.exists("/multi/lost").block(PATIENCE) == null);
+        await("its session has expired", () -> watching.raw().exists("/multi/lost").block(PATIENCE) == null);
     }
 
     /** Some of them are in the journal only when the peers are killed. */
     private static void lastWrites(FluxkeeperClient client) {
-        client.create("/config/last", null).block(PATIENCE);
+        client.raw().create("/config/last", null).block(PATIENCE);
         ephemerals(client, "/queue");
-        client.create(QUEUES[0], text("the last job"), CreateMode.PERSISTENT_SEQUENTIAL)
+        client.raw().create(QUEUES[0], text("the last job"), CreateMode.PERSISTENT_SEQUENTIAL)
                 .block(PATIENCE);
         try {
-            client.create("/config", null).block(PATIENCE);
+            client.raw().create("/config", null).block(PATIENCE);
             throw new IllegalStateException("/config was created twice");
         } catch (io.fluxkeeper.client.NodeExistsException refused) {
             // The reply table keeps refusals too.
@@ -458,23 +458,23 @@ final class WriteData {
     }
 
     private static void severalThings(FluxkeeperClient client) {
-        client.createWithParents("/several/things/done", text("1")).block(PATIENCE);
-        client.createOrGet("/several/things/done", text("2")).block(PATIENCE);
-        client.getAndSet("/several/things/done", text("3")).block(PATIENCE);
+        client.raw().create(CreateSpec.of("/several/things/done").data(text("1")).withParents()).block(PATIENCE);
+        client.raw().create(CreateSpec.of("/several/things/done").data(text("2")).orGet()).block(PATIENCE);
+        client.raw().set("/several/things/done", text("3"), -1, true).block(PATIENCE);
         client.when(Condition.exists("/several/things"), Condition.data("/several/things/done", text("3")))
                 .then(multi -> multi.getAndDelete("/several/things/done", 1))
                 .otherwise(multi -> multi.delete("/several", -1))
-                .commit()
+                .run()
                 .block(PATIENCE);
-        client.deleteSubtree("/several/things", true).block(PATIENCE);
-        client.create(CreateSpec.of("/several/")
+        client.raw().deleteSubtree("/several/things", true).block(PATIENCE);
+        client.raw().create(CreateSpec.of("/several/")
                         .mode(CreateMode.PERSISTENT_SEQUENTIAL)
                         .withLongNumber())
                 .block(PATIENCE);
     }
 
     private static void set(FluxkeeperClient client, String path, String data) {
-        client.set(path, text(data)).block(PATIENCE);
+        client.raw().set(path, text(data)).block(PATIENCE);
     }
 
     // ---- what this version says of it
@@ -542,12 +542,12 @@ final class WriteData {
 
     private List<String> ensemble() throws Exception {
         FluxkeeperClient client = connect(false);
-        client.sync().block(PATIENCE);
+        client.raw().sync().block(PATIENCE);
         List<String> lines = new ArrayList<>();
-        znodes("/", path -> client.get(path).block(PATIENCE), path -> client.children(path).block(PATIENCE), lines);
+        znodes("/", path -> client.raw().get(path).block(PATIENCE), path -> client.raw().children(path).block(PATIENCE), lines);
         for (String queue : QUEUES) {
             lines.add("next " + queue + " "
-                    + client.create(queue, null, CreateMode.PERSISTENT_SEQUENTIAL)
+                    + client.raw().create(queue, null, CreateMode.PERSISTENT_SEQUENTIAL)
                             .block(PATIENCE)
                             .path());
         }

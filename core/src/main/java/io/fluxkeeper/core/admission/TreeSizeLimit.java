@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's hard limit on the tree's size: {@code treeBytesMax} plus the reserve. The leader checks writes again
- * because a follower may admit too much if it runs an earlier release, lags behind, or has a larger heap.
+ * because a follower may admit too much if it lags behind or has a larger heap.
  */
 public final class TreeSizeLimit {
     /** The limit on the tree's heap size; 0 for no limit. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param root whether the subtree's root was deleted
  * @param truncated whether the event may have begun earlier, in a part of the past that is not kept
  * @param earliest if earlier deletions may belong to the same accident, their first transaction; otherwise null
- * @param path the deepest path whose subtree has all of the event's znodes. Null in a summary from a peer of release 0.6.0, whose plain timeline has the requested path instead
+ * @param path the deepest path whose subtree has all of the event's znodes
  * @param by the client, as text for people: a user, another identity, an address or a session; null if it is not recorded or hidden
  * @param session the session, if it is recorded and there was only one
  * @param steady whether this is activity that goes on all the time, such as finished jobs or offsets

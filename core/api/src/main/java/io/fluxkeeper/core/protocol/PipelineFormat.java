@@ -26,7 +26,7 @@ package io.fluxkeeper.core.protocol;
  * </pre>
  *
  * <p>A payload's composite metadata may have a {@link #TRACES} entry. For each traced request, in request order, it
- * holds the request's number (4 bytes) and its {@link TraceParent}. Older peers ignore the entry.
+ * holds the request's number (4 bytes) and its {@link TraceParent}.
  */
 public final class PipelineFormat {
     /** The route of a channel whose data uses the connection's format. */
@@ -69,7 +69,7 @@ public final class PipelineFormat {
 
     /**
      * The empty metadata entry with which a request-stream of {@code watch} or {@code observe} accepts several items per payload, in
-     * the encoding of {@link CompactCodec}. Older peers ignore the entry, and send one item per payload.
+     * the encoding of {@link CompactCodec}. 
      */
     public static final String ITEM_BATCHES = "fluxkeeper/batches";
 

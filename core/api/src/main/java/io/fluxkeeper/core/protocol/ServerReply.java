@@ -32,8 +32,7 @@ public sealed interface ServerReply {
     long readBytes();
 
     /**
-     * A reply that needs no size estimate, because its request already limits how large the reply can be. For
-     * compatibility with earlier releases, each such record also implements {@code ServerReply} directly.
+     * A reply that needs no size estimate, because its request already limits how large the reply can be.
      */
     sealed interface Brief extends ServerReply {
         @Override

@@ -17,8 +17,7 @@ public enum CreateMode {
      */
     EPHEMERAL_SEQUENTIAL(true, true),
     /**
-     * Deleted by the ensemble some time after its last child is deleted. A container that never had a child is kept. If
-     * the ensemble's semantics version does not support containers, the znode is created as {@link #PERSISTENT}.
+     * Deleted by the ensemble some time after its last child is deleted. A container that never had a child is kept.
      */
     CONTAINER(false, false);
 

@@ -38,7 +38,7 @@ public final class PaxosCodec implements PeerMessageCodec {
     private static final int STORED = 146;
     private static final int HEALTH_REPORT = 170;
 
-    /** A promise carries its synced ballot as a first vote for this slot, which older releases skip as decided. */
+    /** A promise carries its synced ballot as a first vote for this slot. */
     private static final Zxid SYNCED_SLOT = Zxid.ZERO;
 
     private static final int VOTE_BYTES_MIN = 20;
