@@ -2,7 +2,6 @@ package io.fluxkeeper.core.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.memory.WatchBudget;
@@ -71,7 +70,7 @@ final class WatchFixture implements WatchOutput, ChangeLog.Sink {
     private long tick;
     private long timeMillis;
 
-    /** Whether transactions record a history hash, as they do from {@link SemanticsVersion#HISTORY_IN_CHANGES} on. */
+    /** Whether transactions record a history hash, as they do from semantics version 4 on. */
     boolean saysHistory = true;
 
     WatchFixture() {

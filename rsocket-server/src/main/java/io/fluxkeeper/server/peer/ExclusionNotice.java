@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The end of a rejection message, which tells a removed or replaced peer how the ensemble has continued. It is text,
- * because the rejection of an RSocket SETUP can carry nothing else. 
+ * because the rejection of an RSocket SETUP can carry nothing else.
  */
 final class ExclusionNotice {
     private static final Pattern NOTICE =

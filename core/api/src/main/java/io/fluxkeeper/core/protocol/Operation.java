@@ -389,7 +389,7 @@ public sealed interface Operation
     }
 
     /**
-     * Maps false to null, so that the field is omitted from the request. 
+     * Maps false to null, so that the field is omitted from the request.
      */
     private static @Nullable Boolean trueOrNull(@Nullable Boolean option) {
         return Boolean.TRUE.equals(option) ? option : null;

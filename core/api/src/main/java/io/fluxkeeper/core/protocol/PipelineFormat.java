@@ -69,7 +69,7 @@ public final class PipelineFormat {
 
     /**
      * The empty metadata entry with which a request-stream of {@code watch} or {@code observe} accepts several items per payload, in
-     * the encoding of {@link CompactCodec}. 
+     * the encoding of {@link CompactCodec}.
      */
     public static final String ITEM_BATCHES = "fluxkeeper/batches";
 

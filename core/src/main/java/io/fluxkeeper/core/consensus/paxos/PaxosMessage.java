@@ -269,7 +269,7 @@ public sealed interface PaxosMessage extends PeerMessage {
 
     /**
      * Phase 2a: proposes these values for the consecutive slots after {@code after}. Without values, it says that the follower
-     * now has all values that the leader recovered in phase 1. 
+     * now has all values that the leader recovered in phase 1.
      */
     record Accept(PaxosFollowerSession session, Zxid after, List<byte[]> payloads) implements PaxosMessage {
         public Accept {

@@ -93,9 +93,7 @@ public final class FeatureVersionGate {
 
     /** The newest version that this peer and all connected peers support. */
     int supportedByLinkedPeers() {
-        return linked.values().stream()
-                .mapToInt(Linked::supportedVersion)
-                .reduce(supported, Math::min);
+        return linked.values().stream().mapToInt(Linked::supportedVersion).reduce(supported, Math::min);
     }
 
     /** Raises the required semantics version to that of a newly installed snapshot. */
@@ -192,8 +190,7 @@ public final class FeatureVersionGate {
         for (PeerId peer : context.config.ensemble().peers()) {
             Linked of = linked.get(peer);
             Integer others = of == null ? null : of.supportedVersion;
-            peers.add(new PeerSupport(
-                    peer, peer.equals(self()) ? Integer.valueOf(supported) : others));
+            peers.add(new PeerSupport(peer, peer.equals(self()) ? Integer.valueOf(supported) : others));
         }
         return peers;
     }

@@ -9,14 +9,12 @@ import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
-import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ZooKeeperQueriesTest {
-    private static final List<Acl> READABLE = List.of(new Acl(Acl.READ, Identity.ANYONE));
 
     private final StateHarness harness = new StateHarness();
 

@@ -2,13 +2,13 @@ package io.fluxkeeper.server.fault;
 
 import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
-
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.fluxkeeper.core.released.ReleasedData;
+import static org.awaitility.Awaitility.await;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.released.ReleasedData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,35 +80,38 @@ class RollingUpgrade {
     }
 
     @Test
- void anUpgradedPeerServesNothingUntilOldDataIsRaised(@TempDir Path directory) throws IOException {
- ReleasedData.withTwoFounders()
- .filter(data -> data.consensus().toString().equals(ProcessEnsemble.CONSENSUS))
- .findFirst().orElseThrow().unpack(directory);
- try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory)
- .started(peer -> peer.runs(peer.id == 3 ? ServerProcess.PROGRAM : RELEASED_PROGRAM))) {
- ServerProcess upgraded = ensemble.peer(3);
- await().until(() -> upgraded.output().contains("clients are served only from semantics version 9"));
- assertThat(ensemble.status(upgraded).orElseThrow().serving()).isFalse();
+    void anUpgradedPeerServesNothingUntilOldDataIsRaised(@TempDir Path directory) throws IOException {
+        ReleasedData.withTwoFounders()
+                .filter(data -> data.consensus().toString().equals(ProcessEnsemble.CONSENSUS))
+                .findFirst()
+                .orElseThrow()
+                .unpack(directory);
+        try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory)
+                .started(peer -> peer.runs(peer.id == 3 ? ServerProcess.PROGRAM : RELEASED_PROGRAM))) {
+            ServerProcess upgraded = ensemble.peer(3);
+            await().until(() -> upgraded.output().contains("clients are served only from semantics version 9"));
+            assertThat(ensemble.status(upgraded).orElseThrow().serving()).isFalse();
 
- ensemble.peer(1).kill();
- ensemble.peer(2).kill();
- ensemble.peer(1).runs(ServerProcess.PROGRAM);
- ensemble.peer(1).start();
- ensemble.peer(2).runs(ServerProcess.PROGRAM);
- ensemble.peer(2).start();
- ensemble.awaitServing();
+            ensemble.peer(1).kill();
+            ensemble.peer(2).kill();
+            ensemble.peer(1).runs(ServerProcess.PROGRAM);
+            ensemble.peer(1).start();
+            ensemble.peer(2).runs(ServerProcess.PROGRAM);
+            ensemble.peer(2).start();
+            ensemble.awaitServing();
 
- FluxkeeperClient stranger = ensemble.connectTo(upgraded);
- try {
- assertThat(stranger.at("/open").text().block(SOON)).isEqualTo("public");
- assertThatThrownBy(() -> stranger.at("/closed").text().block(SOON)).hasMessageContaining("NO_AUTH");
- } finally {
- stranger.close().block(SOON);
- }
- }
- }
+            FluxkeeperClient stranger = ensemble.connectTo(upgraded);
+            try {
+                assertThat(stranger.at("/open").text().block(SOON)).isEqualTo("public");
+                assertThatThrownBy(() -> stranger.at("/closed").text().block(SOON))
+                        .hasMessageContaining("NO_AUTH");
+            } finally {
+                stranger.close().block(SOON);
+            }
+        }
+    }
 
- /** Measures a baseline over a comparable period, which includes a JVM start. */
+    /** Measures a baseline over a comparable period, which includes a JVM start. */
     private static void leaderDies(ProcessEnsemble ensemble, Writers writers) {
         writers.awaitProgress(WRITES_BETWEEN);
         ServerProcess leader = ensemble.awaitLeader();
