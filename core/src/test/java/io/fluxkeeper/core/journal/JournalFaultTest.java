@@ -357,7 +357,7 @@ class JournalFaultTest {
         }
         assertThatThrownBy(() -> TestJournal.read(newer))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The journal in memory has format 10; this version reads up to 9: start a newer version.");
+                .hasMessage("The journal in memory has format 11; this version reads up to 10: start a newer version.");
     }
 
     @Test

@@ -85,7 +85,7 @@ public final class ReplicaHarness {
     public static ReplicaHarness withResponseBudget(long bytes) {
         ReplicaConfig.Bounds bounds = new ReplicaConfig.Bounds(
                 20_000, 10_000, 100, 1_000, 8 << 20, 1_000, 20, 0, 1 << 20, 64 << 20, bytes, 1 << 20);
-        return new ReplicaHarness(SERVED, bounds).leads();
+        return new ReplicaHarness(SERVED, bounds).readingBlobs().leads();
     }
 
     /** Creates a leader with the newest semantics version and ACLs enforced. */
@@ -144,6 +144,12 @@ public final class ReplicaHarness {
         ensemble.adoptMemberList(wanted, new TreeMap<>());
     }
 
+    /** Keeps the large entries from now on, and answers reads of their blobs. */
+    public ReplicaHarness readingBlobs() {
+        broadcast.keepsBlobs = true;
+        return this;
+    }
+
     public ReplicaHarness leads() {
         return is(Role.LEADING, SELF, 0);
     }
@@ -182,7 +188,7 @@ public final class ReplicaHarness {
         }
         do {
             replica.endOfBatch(effects);
-        } while (readBlobs(effects.subList(first, effects.size())) || replica.hasMoreToDo());
+        } while ((broadcast.keepsBlobs && readBlobs(effects.subList(first, effects.size()))) || replica.hasMoreToDo());
         return this;
     }
 
@@ -370,6 +376,7 @@ public final class ReplicaHarness {
         long batches;
         int inFlightMax = Integer.MAX_VALUE;
         boolean handingOver;
+        boolean keepsBlobs;
         private List<VoterSet> voterSets = List.of();
         private long counter;
         private Zxid previous = Zxid.ZERO;
@@ -383,7 +390,7 @@ public final class ReplicaHarness {
 
         ReplicatedEntry entry(Zxid zxid, byte[] payload) {
             ReplicatedEntry entry = ReplicatedEntry.after(previous, chain, zxid, payload);
-            if (payload.length > BlobRef.LENGTH_MIN) {
+            if (keepsBlobs && payload.length > BlobRef.LENGTH_MIN) {
                 blobEntries.put(zxid.value(), payload);
             }
             previous = zxid;

@@ -55,7 +55,7 @@ class NewerDataVersionsTest {
                 out -> out.writeLong(SemanticsVersion.FOUNDING),
                 out -> out.writeLong(99));
 
-        assertRefused("The state file state-0000000000000000.mv has format 100; this version reads formats 2 to 10:"
+        assertRefused("The state file state-0000000000000000.mv has format 100; this version reads formats 2 to 11:"
                 + " start a newer version.");
     }
 

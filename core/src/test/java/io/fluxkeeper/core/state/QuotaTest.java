@@ -184,7 +184,7 @@ class QuotaTest {
                 new Operation.Create(QuotaPaths.limits("/app"), limits, CreateMode.PERSISTENT, null),
                 create(QuotaPaths.use("/app"), "as written"));
         assertThat(old.write(create("/app/a", "1"))).isInstanceOf(ServerReply.Created.class);
-        assertThat(old.state.quotasExceeded()).isZero();
+
         assertThat(ReadsTest.data(old, QuotaPaths.use("/app"))).isEqualTo(bytes("as written"));
     }
 

@@ -136,7 +136,7 @@ class MvStateStoresTest implements StateStoreContract {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, an older", "11, a newer"})
+    @CsvSource({"1, an older", "12, a newer"})
     void aStateOfAnotherFormatIsRefused(int format, String version) throws Exception {
         String file = write("x");
         try (MVStore raw = MVStore.open(directory.resolve(file).toString())) {
@@ -154,7 +154,7 @@ class MvStateStoresTest implements StateStoreContract {
         assertThatThrownBy(() -> stores().open(file))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage("The state file " + file + " has format " + format
-                        + "; this version reads formats 2 to 10: start " + version + " version.");
+                        + "; this version reads formats 2 to 11: start " + version + " version.");
     }
 
     @Test

@@ -95,7 +95,7 @@ class ApiDocumentTest {
     /** Existing clients must keep working: documented responses may gain fields, but must not change otherwise. */
     @Test
     void everyReleasedExampleStillBehavesAsDocumented() throws Exception {
-        String released = withTodaysSemantics(Files.readString(ReleasedPrograms.file("api.md")));
+        String released = withTodaysSemantics(Files.readString(ReleasedPrograms.file("protocol.txt")));
         onAFreshServer(
                 client -> replay(client, ApiDocument.examples(released), ApiDocument::matchEarlier, example -> {}));
     }
