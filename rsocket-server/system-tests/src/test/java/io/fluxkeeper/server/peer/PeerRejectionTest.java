@@ -260,7 +260,8 @@ class PeerRejectionTest {
     private RSocketConnector connector(byte[] introduction) {
         return RSocketConnector.create()
                 .keepAlive(Duration.ofSeconds(1), Duration.ofSeconds(5))
-                .setupPayload(DefaultPayload.create(introduction));
+                .setupPayload(
+                        DefaultPayload.create(introduction, PeerVersions.local().toBytes()));
     }
 
     private TcpClientTransport transport() {

@@ -123,7 +123,9 @@ class PeerTlsTest {
 
     private static void assertRefused(TcpClient caller, String why) {
         RSocket socket = RSocketConnector.create()
-                .setupPayload(DefaultPayload.create(new PeerHandshake(2, 1, 7, "zab", 1).toBytes()))
+                .setupPayload(DefaultPayload.create(
+                        new PeerHandshake(2, 1, 7, "zab", 1).toBytes(),
+                        PeerVersions.local().toBytes()))
                 .connect(TcpClientTransport.create(caller))
                 .block(SOON);
         assertThatThrownBy(() -> socket.onClose().block(SOON))

@@ -14,6 +14,9 @@ import java.time.Duration;
 public final class RawZooKeeper implements AutoCloseable {
     static final int SESSION_MILLIS = 40_000;
 
+    /** A server that is starting may never answer a word, so a wait that polls must get to ask again. */
+    private static final Duration BRIEF_WORD = Duration.ofSeconds(20);
+
     /** Shorter than the session, whose expiry would also close the connection. */
     private static final Duration PROMISED_CLOSE = Duration.ofMillis(SESSION_MILLIS / 2);
 
@@ -157,6 +160,7 @@ public final class RawZooKeeper implements AutoCloseable {
      */
     public static String word(String address, String word, boolean closes) throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
+            client.socket.setSoTimeout((int) BRIEF_WORD.toMillis());
             client.socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             if (closes) {
                 client.socket.shutdownOutput();

@@ -86,10 +86,9 @@ class ApplicationsIT {
         assertThat(nettyOf("netty-4.1")).containsOnly("4.1");
         assertThat(nettyOf("spring-boot")).containsOnly("4.1");
         assertThat(nettyOf("starter-boot-3")).containsOnly("4.1");
-        assertThat(nettyOf("starter-boot-4")).containsOnly("4.2");
     }
 
-    private static Stream<String> nettyOf(String application) throws IOException {
+    static Stream<String> nettyOf(String application) throws IOException {
         return RunningApplication.classPath(application).stream()
                 .map(jar -> Path.of(jar).getFileName().toString())
                 .filter(jar -> jar.matches("netty-[a-z].*"))

@@ -65,6 +65,7 @@ class StarterIT {
     @Tag("long")
     void worksWithSpringBoot4() throws Exception {
         checkLibrariesAndHostNames("starter-boot-4");
+        assertThat(ApplicationsIT.nettyOf("starter-boot-4")).containsOnly("4.2");
     }
 
     @Test
