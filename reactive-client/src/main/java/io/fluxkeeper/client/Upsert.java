@@ -18,8 +18,8 @@ import reactor.util.retry.Retry;
 
 /**
  * Sets a znode's data, or creates the znode and its parents. That is the {@code put} operation, except in a recipe, whose znodes must
- * inherit their ACL. A recipe uses a conditional transaction, or separate writes if the znode is writable but not readable, or if the
- * data is too large to send once per branch.
+ * inherit their ACL, and at a path that the operation does not accept. Those use a conditional transaction, or separate writes if the
+ * znode is writable but not readable, or if the data is too large to send once per branch.
  */
 final class Upsert {
     /** Maximum number of retries when separate writes race with other clients that create and delete the znode. */
@@ -30,6 +30,8 @@ final class Upsert {
 
     /** Requests up to this size fit the lowest request limit that a peer can have, so they count as equally large. */
     private static final int SMALL_BYTES = 512;
+
+    private static final ZnodePath SYSTEM = ZnodePath.of("/zookeeper");
 
     private static final Pattern BRANCH = Pattern.compile("^(then|otherwise)\\[0]: ");
 
@@ -53,7 +55,9 @@ final class Upsert {
     }
 
     Mono<Stat> run(boolean inRecipe) {
-        Mono<Stat> put = inRecipe ? inheriting() : client.session().inOrder(path, () -> true, asOperation());
+        Mono<Stat> put = inRecipe || !fitsOperation()
+                ? bySetOrCreate()
+                : client.session().inOrder(path, () -> true, asOperation());
         return put.onErrorMap(RefusedException.class, Upsert::withoutBranch);
     }
 
@@ -64,7 +68,12 @@ final class Upsert {
                 .map(outcome -> outcome.stat(0));
     }
 
-    private Mono<Stat> inheriting() {
+    /** The {@code put} operation has a lower limit on its path than a znode, and does not reach the system's znodes. */
+    private boolean fitsOperation() {
+        return path.value().length() <= RecipeOperation.PATH_CHARACTERS_MAX && !SYSTEM.contains(path);
+    }
+
+    private Mono<Stat> bySetOrCreate() {
         if (path.isRoot()) {
             return set();
         }

@@ -18,6 +18,7 @@ import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.Tasks;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
@@ -48,7 +49,6 @@ class RecipeLimitsTest {
                 use("producer", client -> queue.put(client, 1)),
                 use("consumer", client -> queue.consume(client, 1, Mono::just)),
                 use("counter", client -> Counter.of(LONG).add(client, 1)),
-                use("put", client -> client.at(LONG).put("x")),
                 use(
                         "tasks",
                         client -> run.submit(client, numbers(1)).then(run.work(client, WORKER, task -> Mono.just(1)))),
@@ -59,6 +59,18 @@ class RecipeLimitsTest {
     @MethodSource("usesOfALongPath")
     void aLongPathIsRejected(Use use) {
         assertRejected(use, "at most 2048 characters");
+    }
+
+    @Test
+    void putReachesEveryPathThatCreateDoes() {
+        simulate((ensemble, client) -> {
+            for (String path : List.of(LONG, "/zookeeper/mine")) {
+                ensemble.await(client.at(path).put("created"));
+                assertThat(ensemble.await(client.at(path).put("replaced")).version())
+                        .isEqualTo(1);
+                assertThat(ensemble.await(client.at(path).value(String.class))).isEqualTo("replaced");
+            }
+        });
     }
 
     @Test
