@@ -144,8 +144,7 @@ final class FastLeaderElection implements ZabRole {
         Zxid last = peer.log.last();
         if (yields && id.equals(peer.self()) && last.counter() > 0) {
             // A slow peer advertises a last zxid that is one too low, so that an equally up-to-date peer wins.
-            // Discovery
-            // still uses the real last zxid.
+            // Discovery still uses the real last zxid.
             last = new Zxid(last.value() - 1);
         }
         return new Candidate(peer.log.currentEpoch(), last, id);

@@ -87,8 +87,7 @@ public final class FeatureVersionGate {
         return of == null || of.supportedVersion > SemanticsVersion.OLDEST_SERVED
                 ? null
                 : "clients are served only from semantics version " + SemanticsVersion.OLDEST_SERVED
-                        + " on: upgrade the leader, peer " + leader + ", or run `fluxkeeper settings "
-                        + SemanticsVersion.SETTING + "=" + SemanticsVersion.OLDEST_SERVED + "` there";
+                        + " on: upgrade the leader, peer " + leader;
     }
 
     /** The newest version that this peer and all connected peers support. */
