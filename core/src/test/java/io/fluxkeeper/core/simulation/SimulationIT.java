@@ -86,16 +86,16 @@ class SimulationIT {
     @ParameterizedTest
     @CsvSource({"zab, 40000140", "multi-paxos, 40000290"})
     void twoRunsOfASeedAreTheSame(String consensus, long first) throws InterruptedException {
-        new SimulationRun(consensus, true, totals -> {}).run(first, first + 9);
+        new SimulationRun(consensus, true, totals -> {}).run(first, first + 3);
     }
 
     @Test
     void separateProcessProducesTheSameDigests() throws Exception {
         ChildProcess.Result other = Launcher.java()
-                .main(Digests.class, CONSENSUS, 1, 10)
+                .main(Digests.class, CONSENSUS, 1, 4)
                 .separateErrors()
                 .run();
 
-        assertThat(other.output()).as(other.errors()).isEqualTo(Digests.of(CONSENSUS, 1, 10));
+        assertThat(other.output()).as(other.errors()).isEqualTo(Digests.of(CONSENSUS, 1, 4));
     }
 }

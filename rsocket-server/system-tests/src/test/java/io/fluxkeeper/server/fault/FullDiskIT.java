@@ -220,6 +220,7 @@ class FullDiskIT {
     }
 
     @Test
+    @Tag("long")
     void followerWithAFullDiskPausesUntilSpaceIsFreedWhileOthersServe() throws IOException {
         try (ProcessEnsemble ensemble = ensembleWithFloor(FLOOR, 1)) {
             ensemble.awaitServing();
@@ -274,6 +275,7 @@ class FullDiskIT {
     }
 
     @Test
+    @Tag("long")
     void withoutAFreeSpaceMinimumAFullDiskStopsOnlyThatPeerWithAReason() throws IOException {
         try (ProcessEnsemble ensemble = ensembleWithFloor("0", 1)) {
             ensemble.awaitServing();

@@ -125,6 +125,7 @@ class RepairIT {
 
     @ParameterizedTest
     @MethodSource(Algorithms.MULTI_PAXOS_OR_BOTH)
+    @Tag("long")
     void stoppedPeersWhoseStateFilesAreAllDamagedKeepEverything(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 100ms")) {
             awaitTrimmedJournals(ensemble);
@@ -142,6 +143,7 @@ class RepairIT {
 
     @ParameterizedTest
     @MethodSource(Algorithms.ZAB_OR_BOTH)
+    @Tag("long")
     void killedPeersWhoseJournalsAreAllDamagedKeepEverything(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 10m")) {
             ensemble.peers.forEach(ServerProcess::pause);
@@ -159,6 +161,7 @@ class RepairIT {
 
     @ParameterizedTest
     @MethodSource(Algorithms.MULTI_PAXOS_OR_BOTH)
+    @Tag("long")
     void runningPeersRepairTheStateFilesThatTheirScrubbersFindDamaged(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 100ms", "scrub.interval: 200ms")) {
             awaitTrimmedJournals(ensemble);
@@ -272,6 +275,7 @@ class RepairIT {
 
     @ParameterizedTest
     @MethodSource(Algorithms.ZAB_OR_BOTH)
+    @Tag("long")
     void acceptLossOnTheMostDamagedPeerLosesOnlyTheRowDamagedEverywhere(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 100ms", "timing.initTicks: 30")) {
             awaitTrimmedJournals(ensemble);

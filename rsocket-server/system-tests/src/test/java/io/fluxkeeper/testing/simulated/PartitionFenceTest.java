@@ -71,6 +71,7 @@ class PartitionFenceTest {
     }
 
     @Test
+    @Tag("long")
     void onlyTheCurrentGrantIsAcceptedAmongAHundredThousand() {
         onlyTheCurrentGrantIsAccepted(100_000);
     }
