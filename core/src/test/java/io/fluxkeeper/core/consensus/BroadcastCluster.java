@@ -54,6 +54,9 @@ public class BroadcastCluster {
     /** Selects the senders and receivers between which settling delays all messages; none by default. */
     public BiPredicate<PeerId, PeerId> silent = (from, to) -> false;
 
+    /** Selects the pairs that get no new link, even after healing; none by default. */
+    public Predicate<Pair> unreachable = pair -> false;
+
     /** Does nothing by default. */
     public Observer observer = new Observer() {};
 
@@ -233,6 +236,7 @@ public class BroadcastCluster {
 
     private void connect(Pair pair) {
         if (cuts.contains(pair)
+                || unreachable.test(pair)
                 || links.containsKey(pair)
                 || !host(pair.low).isUp()
                 || !host(pair.high).isUp()
@@ -280,6 +284,17 @@ public class BroadcastCluster {
             host(pair.low).handle(new Input.LinkDown(pair.high, link.number));
             host(pair.high).handle(new Input.LinkDown(pair.low, link.number));
         }
+    }
+
+    /**
+     * Ends a link as a power failure at one end does, without a word to the other.
+     *
+     * @return lets the surviving end notice
+     */
+    public Runnable dropLink(PeerId survivor, PeerId failed) {
+        Link link = links.remove(Pair.of(survivor, failed));
+        link.closed = true;
+        return () -> host(survivor).handle(new Input.LinkDown(failed, link.number));
     }
 
     public void closeLink(PeerId a, PeerId b, long number) {

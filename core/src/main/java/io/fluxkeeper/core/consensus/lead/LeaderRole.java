@@ -136,7 +136,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         return leaderTransfer.isInProgress();
     }
 
-    protected final QuorumPings pings() {
+    public final QuorumPings pings() {
         return pings;
     }
 

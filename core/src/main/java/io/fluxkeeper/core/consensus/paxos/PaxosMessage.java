@@ -77,7 +77,8 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * A pre-vote request. It precedes phase 1, so that a peer that cannot win does not drive ballots up.
+     * A pre-vote request. It precedes phase 1, so that a peer that cannot win does not drive ballots up. In phase 1,
+     * the candidate uses it to confirm its promises.
      *
      * @param probe the sender's id for this pre-vote
      * @param last the sender has a value for every slot up to this one

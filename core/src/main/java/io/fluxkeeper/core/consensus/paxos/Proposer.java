@@ -4,6 +4,7 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.Promises;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
@@ -33,6 +34,10 @@ final class Proposer implements PaxosRole {
     private final Ballot ballot;
     private final Zxid from;
     private final TreeMap<PeerId, Report> reports = new TreeMap<>();
+    private final Promises promises;
+
+    /** The id of the last probe that asked the acceptors to confirm their promises. */
+    private long probe;
     /** The journal batch with this peer's own promise. */
     private long promiseBatch;
 
@@ -62,6 +67,7 @@ final class Proposer implements PaxosRole {
         this.acceptor = acceptor;
         this.learner = learner;
         this.takeOver = takeOver;
+        promises = new Promises(peer);
         ballot = peer.unusedBallot();
         from = AcceptedTail.next(peer.log.decided());
     }
@@ -147,18 +153,25 @@ final class Proposer implements PaxosRole {
             sendPrepare(sender, report.nextPage);
         } else {
             report.complete = true;
+            promises.add(sender, peer.nextProbe());
             leadWhenComplete();
         }
     }
 
     /**
-     * Once a quorum has sent complete promises, fetches the decided entries that this peer lacks, then starts leading.
+     * Once a quorum has sent and confirmed complete promises, fetches the decided entries that this peer lacks, then starts leading.
      */
     private void leadWhenComplete() {
         TreeMap<PeerId, Report> complete = complete();
         if (source != null
                 || !peer.voterTracker.quorum().isReachedBy(complete.keySet())
                 || !peer.log.isDurable(promiseBatch)) {
+            return;
+        }
+        if (!promises.areConfirmed()) {
+            if (promises.hasArrivedSince(probe)) {
+                sendProbes();
+            }
             return;
         }
         for (Map.Entry<PeerId, Report> entry : complete.entrySet()) {
@@ -173,6 +186,22 @@ final class Proposer implements PaxosRole {
             source = null;
             lead(complete.values());
         }
+    }
+
+    private void sendProbes() {
+        probe = peer.nextProbe();
+        for (PeerId other : complete().keySet()) {
+            if (!other.equals(peer.self())) {
+                peer.send(other, new PaxosMessage.Probe(probe, peer.log.contiguousLast()));
+            }
+        }
+    }
+
+    @Override
+    public void onProbeAnswer(PeerId sender, PaxosMessage.ProbeAnswer answer) {
+        peer.saw(answer.promised());
+        promises.answered(sender, answer.probe());
+        leadWhenComplete();
     }
 
     private TreeMap<PeerId, Report> complete() {
@@ -305,8 +334,8 @@ final class Proposer implements PaxosRole {
     }
 
     @Override
-    public void onProbe(PeerId sender, PaxosMessage.Probe probe) {
-        peer.send(sender, new PaxosMessage.ProbeAnswer(probe.probe(), false, ballot));
+    public void onProbe(PeerId sender, PaxosMessage.Probe theirs) {
+        peer.send(sender, new PaxosMessage.ProbeAnswer(theirs.probe(), false, ballot));
     }
 
     @Override
@@ -320,6 +349,9 @@ final class Proposer implements PaxosRole {
             abandonCandidacy("election timed out: no quorum of promises for ballot " + ballot);
         } else if (peer.now() - preparedAt >= peer.timing.electionTicks()) {
             sendPrepares();
+            if (probe != 0 && source == null) {
+                sendProbes();
+            }
         }
     }
 
@@ -341,6 +373,7 @@ final class Proposer implements PaxosRole {
     @Override
     public void linkDown(PeerId other) {
         reports.remove(other);
+        promises.remove(other);
         if (other.equals(source)) {
             abandonCandidacy("the link to peer " + other + " went down while fetching decided entries from it");
         }

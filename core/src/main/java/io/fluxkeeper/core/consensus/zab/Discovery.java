@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.consensus.zab;
 
+import io.fluxkeeper.core.consensus.Promises;
 import io.fluxkeeper.core.consensus.zab.ZabFollower.Phase;
 
 /**
@@ -9,6 +10,7 @@ import io.fluxkeeper.core.consensus.zab.ZabFollower.Phase;
 final class Discovery {
     private final ZabPeer peer;
     private final ZabLeading leading;
+    private final Promises promises;
     /** The proposed epoch; 0 until a quorum has joined. */
     private long epoch;
     /** The journal batch with the leader's own promise. */
@@ -19,6 +21,7 @@ final class Discovery {
     Discovery(ZabPeer peer, ZabLeading leading) {
         this.peer = peer;
         this.leading = leading;
+        promises = new Promises(peer);
     }
 
     long epoch() {
@@ -89,10 +92,21 @@ final class Discovery {
             return;
         }
         if (follower.epochCounts) {
+            promises.add(follower.id(), leading.pings().nextRound());
             decideWhenQuorum();
         } else {
             restartIfStuck();
         }
+    }
+
+    /** Handles the answer to a ping. */
+    void answered(ZabFollower follower) {
+        promises.answered(follower.id(), follower.answeredRound());
+        decideWhenQuorum();
+    }
+
+    void left(ZabFollower follower) {
+        promises.remove(follower.id());
     }
 
     /**
@@ -113,9 +127,14 @@ final class Discovery {
                 return;
             }
         }
-        if (peer.log.isDurable(promiseBatch) && leading.isQuorum(Discovery::hasPromised)) {
+        if (!peer.log.isDurable(promiseBatch) || !leading.isQuorum(Discovery::hasPromised)) {
+            return;
+        }
+        if (promises.areConfirmed()) {
             done = true;
             leading.discovered();
+        } else if (promises.hasArrivedSince(leading.pings().round())) {
+            leading.pings().begin();
         }
     }
 

@@ -111,6 +111,7 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole, Synch
 
     @Override
     protected void release(ZabFollower follower) {
+        discovery.left(follower);
         synchronization.release(follower);
     }
 
@@ -198,6 +199,9 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole, Synch
     @Override
     public void onPong(PeerId from, ZabMessage.Pong pong) {
         answered(from, pong.session(), pong.round(), pong.diskLow());
+        if (!discovery.isDone() && follower(from) instanceof ZabFollower follower) {
+            discovery.answered(follower);
+        }
     }
 
     @Override

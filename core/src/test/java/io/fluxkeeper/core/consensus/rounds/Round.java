@@ -25,6 +25,10 @@ record Round(
         boolean duringChange,
         int ticks,
         int lastSteps) {
+    boolean has(Fault fault) {
+        return events.stream().anyMatch(event -> event.fault() == fault);
+    }
+
     /** A silent link keeps its messages, and delivers them when it heals. */
     enum Link {
         OPEN,
@@ -47,7 +51,14 @@ record Round(
         RESTART_WIPED,
         /** The peer has no synced ballot, as in the data of a release before 0.6.0. */
         RESTART_WITH_OLD_DATA,
-        RESTART_ACCEPTING_LOSS
+        RESTART_ACCEPTING_LOSS,
+        /**
+         * The next candidate is paused as soon as it has one promise, which ends the round. The peer that promised loses power,
+         * and returns with a new disk. From then on, they have the positions 1 and 2.
+         */
+        CANDIDATE_STALLS,
+        /** The candidate does not notice its dead link until the next healing. */
+        CANDIDATE_RESUMES
     }
 
     record Event(Fault fault, int position) {

@@ -21,6 +21,9 @@ public class RoundsIT {
     /** The sampled schedules of an ordinary run. */
     public static final int SEEDS = 1_500;
 
+    /** For this many of them, a run adds one schedule with a replaced disk. */
+    public static final int REPLACED_DISK_SHARE = 15;
+
     /** An ordinary run takes one of this many schedules of two rounds. A prime falls in step with none of the choices. */
     private static final int EVERY = 499;
 
@@ -32,7 +35,7 @@ public class RoundsIT {
         }
         Map<Situation, Integer> counts = new EnumMap<>(Situation.class);
         int seeds = Integer.getInteger("rounds.seeds", SEEDS);
-        for (int seed = 1; seed <= seeds; seed++) {
+        for (int seed = -seeds / REPLACED_DISK_SHARE; seed <= seeds; seed++) {
             run(algorithm, SampledSchedules.of(seed), "rounds.seed")
                     .forEach(each -> counts.merge(each, 1, Integer::sum));
         }

@@ -47,7 +47,11 @@ final class SampledSchedules {
         allowInOneOf(5, Fault.RESTART_ACCEPTING_LOSS);
     }
 
+    /** @param seed negative for one of the {@link ReplacedDiskSchedules} */
     static Schedule of(long seed) {
+        if (seed < 0) {
+            return ReplacedDiskSchedules.of(seed);
+        }
         SampledSchedules draws = new SampledSchedules(seed);
         List<Round> rounds =
                 Stream.generate(draws::round).limit(draws.random.nextInt(2, 9)).toList();

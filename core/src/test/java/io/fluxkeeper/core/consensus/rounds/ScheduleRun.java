@@ -6,6 +6,7 @@ import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.BroadcastHost;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ final class ScheduleRun implements BroadcastCluster.Observer {
     private final Clients clients;
     private final MemberLists memberLists;
     private final Situations situations;
+    private final StalledCandidate stalled;
     private final Set<List<PeerId>> silentDirections = new HashSet<>();
     private BroadcastHost lastLeader;
     private int candidaciesInTick;
@@ -56,17 +58,20 @@ final class ScheduleRun implements BroadcastCluster.Observer {
         random = new SplittableRandom(schedule.seed());
         cluster = ObservedEnsemble.serving(algorithm, schedule.peers(), schedule.voters(), schedule.seed());
         cluster.commit("first"); // a member list is an entry, so no log is empty
-        firstPositions = ObservedEnsemble.byRole(cluster);
+        firstPositions = new ArrayList<>(ObservedEnsemble.byRole(cluster));
         lastLeader = cluster.leader();
         clients = new Clients(cluster);
         memberLists = new MemberLists(cluster, new TreeSet<>(cluster.ids.subList(0, schedule.voters())));
         situations = new Situations(cluster);
+        stalled = new StalledCandidate(cluster);
     }
 
     /** @throws AssertionError if a promise is broken */
     Set<Situation> run() {
         cluster.observer = this;
-        cluster.silent = (from, to) -> !silentDirections.isEmpty() && silentDirections.contains(List.of(from, to));
+        cluster.silent = (from, to) -> !silentDirections.isEmpty() && silentDirections.contains(List.of(from, to))
+                || stalled.isSilent(from, to);
+        cluster.unreachable = stalled::isUnreachable;
         schedule.rounds().forEach(this::play);
         log("the faults end");
         heal();
@@ -91,20 +96,37 @@ final class ScheduleRun implements BroadcastCluster.Observer {
                 runIntoProposal(positions.get(0));
             }
         }
+        if (round.has(Round.Fault.CANDIDATE_STALLS)) {
+            stalled.await();
+        }
         breakLinks(round, positions);
         stir(random.nextInt(FIRST_STEPS_MAX));
-        clients.useEveryLeader();
+        if (!stalled.isPending() || round.has(Round.Fault.CANDIDATE_RESUMES)) {
+            clients.useEveryLeader();
+        }
         if (round.lastSteps() % 2 == 0) {
             cluster.settle();
         }
         round.events().forEach(event -> inflict(event.fault(), positions.get(event.position())));
         for (int i = 0; i < round.ticks(); i++) {
             tick();
+            if (stalled.pauseIfPromised()) {
+                replaceDiskOfPromiser();
+                return;
+            }
         }
         if (round.lastSteps() > 0) {
             beginTick();
             stir(round.lastSteps());
         }
+    }
+
+    private void replaceDiskOfPromiser() {
+        BroadcastHost promiser = stalled.promiser();
+        log("candidate " + stalled.candidate().id() + " is paused, and " + promiser.id() + " gets a new disk");
+        restart(promiser, promiser::wipe);
+        Collections.swap(firstPositions, 1, firstPositions.indexOf(stalled.candidate()));
+        Collections.swap(firstPositions, 2, firstPositions.indexOf(promiser));
     }
 
     /** Stops while the proposal is still in flight. */
@@ -174,6 +196,9 @@ final class ScheduleRun implements BroadcastCluster.Observer {
             case RESTART_WIPED -> restart(host, host::wipe);
             case RESTART_WITH_OLD_DATA -> restart(host, () -> host.disk().forgetSyncedBallot());
             case RESTART_ACCEPTING_LOSS -> restartAcceptingLoss(host);
+            case CANDIDATE_STALLS -> {} // since before the links broke, which may start an election at once
+            case CANDIDATE_RESUMES ->
+                situations.record(Situation.CANDIDATE_HAS_PROMISE_OF_READMITTED_PEER, stalled.resume());
         }
     }
 
@@ -204,6 +229,7 @@ final class ScheduleRun implements BroadcastCluster.Observer {
                 start(host);
             }
         }
+        stalled.onHealing();
         cluster.healAll();
     }
 
@@ -224,7 +250,9 @@ final class ScheduleRun implements BroadcastCluster.Observer {
         beginTick();
         cluster.settle();
         situations.afterTick();
-        clients.useNewLeaders();
+        if (!stalled.isPending()) {
+            clients.useNewLeaders();
+        }
         cluster.hosts().forEach(host -> host.trace.clear());
     }
 
@@ -296,9 +324,7 @@ final class ScheduleRun implements BroadcastCluster.Observer {
     }
 
     private boolean hasWipes() {
-        return schedule.rounds().stream()
-                .flatMap(round -> round.events().stream())
-                .anyMatch(event -> event.fault() == Round.Fault.RESTART_WIPED);
+        return schedule.rounds().stream().anyMatch(round -> round.has(Round.Fault.RESTART_WIPED));
     }
 
     private List<BroadcastHost> advising(String advice) {
@@ -308,6 +334,11 @@ final class ScheduleRun implements BroadcastCluster.Observer {
     }
 
     // ---- observing
+
+    @Override
+    public void left(PeerId from, PeerId to, PeerMessage message) {
+        stalled.onMessage(from, to, message);
+    }
 
     @Override
     public void emitted(PeerId peer, Effect effect) {

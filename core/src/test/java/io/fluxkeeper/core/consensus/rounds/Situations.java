@@ -104,7 +104,7 @@ final class Situations {
                 .toList();
     }
 
-    private void record(Situation situation, boolean holds) {
+    void record(Situation situation, boolean holds) {
         if (holds) {
             reached.add(situation);
         }

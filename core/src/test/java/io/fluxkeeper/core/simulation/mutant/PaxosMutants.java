@@ -140,11 +140,12 @@ public final class PaxosMutants {
                     "super(id, join.voter(), held, now);",
                     "super(id, join.voter(), target, now);"),
             Mutant.of(
-                    "leading without a quorum of promises",
-                    DISAGREEMENT,
-                    PROPOSER,
-                    "!peer.voterTracker.quorum().isReachedBy(complete.keySet())",
-                    "complete.isEmpty()"),
+                            "leading without a quorum of promises",
+                            DISAGREEMENT,
+                            PROPOSER,
+                            "!peer.voterTracker.quorum().isReachedBy(complete.keySet())",
+                            "complete.isEmpty()")
+                    .and(PROPOSER, "!promises.areConfirmed()", "false"),
             Mutant.of(
                     "half a promise counts",
                     DISAGREEMENT,
