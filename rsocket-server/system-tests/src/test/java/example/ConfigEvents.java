@@ -31,11 +31,8 @@ public final class ConfigEvents {
     private ConfigEvents() {}
 
     public static void main(String[] args) throws IOException {
-        FluxkeeperClient client = FluxkeeperClient.builder()
-                .addresses(args[0])
-                .lasting()
-                .closeOnExit()
-                .start();
+        FluxkeeperClient client =
+                FluxkeeperClient.builder().addresses(args[0]).closeOnExit().start();
         HttpServer server = serve(client, Integer.parseInt(args[1]), Executors.newCachedThreadPool());
         System.out.println("Listening on port " + server.getAddress().getPort());
     }

@@ -28,11 +28,8 @@ public final class Deposit {
     }
 
     public static void main(String[] args) {
-        try (FluxkeeperConnection connection = FluxkeeperClient.builder()
-                .addresses(args[0])
-                .lasting()
-                .closeOnExit()
-                .open()) {
+        try (FluxkeeperConnection connection =
+                FluxkeeperClient.builder().addresses(args[0]).closeOnExit().open()) {
             Deposit deposit = new Deposit(connection.client(), Mono.delay(Duration.ofMillis(200)));
             Mono<Long> balance = deposit.pay(args[1], Long.parseLong(args[2]));
             System.out.println("The balance is " + balance.block());

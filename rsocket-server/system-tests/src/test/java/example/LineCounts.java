@@ -29,11 +29,8 @@ public final class LineCounts {
     private LineCounts() {}
 
     public static void main(String[] args) {
-        try (FluxkeeperConnection connection = FluxkeeperClient.builder()
-                .addresses(args[0])
-                .lasting()
-                .closeOnExit()
-                .open()) {
+        try (FluxkeeperConnection connection =
+                FluxkeeperClient.builder().addresses(args[0]).closeOnExit().open()) {
             FluxkeeperClient client = connection.client();
             Flux<String> output = switch (args[1]) {
                 case "submit" -> submit(client, List.of(args).subList(2, args.length));

@@ -45,7 +45,7 @@ import reactor.core.publisher.Mono;
  * <p><b>Guarantees.</b> A write in a session is applied exactly once, even if peers fail, and a client's writes are
  * applied in subscription order. A read never returns state older than what this client has seen or written. A watch
  * neither misses nor repeats a change. If the connected peer fails, the client fails over to another peer while its
- * calls wait. When the session expires, the client closes, unless it is {@link FluxkeeperClientBuilder#lasting}.
+ * calls wait. When the session expires, the client opens a new one; see {@link FluxkeeperClientBuilder#lasting}.
  *
  * <p><b>Reactive behaviour.</b> Every {@code Mono} is cold: nothing is sent until you subscribe, and every subscription
  * is a new call. Nothing blocks. Signals arrive on the client's event loop, so subscribers must not block; use
@@ -281,8 +281,8 @@ public final class FluxkeeperClient {
      *
      * <p>The watch honours back-pressure and buffers at most 2 events (or 10,000 paths if conflated); the service
      * resumes from the last position when there is demand again. Signals arrive on the client's event loop. The stream
-     * completes when the client is closed. It fails with {@link SessionExpiredException} if session expiry closes the
-     * client, and with {@link SubscriberStalledException} if the subscriber requests nothing for too long.
+     * completes when the client is closed. It fails with {@link SessionExpiredException} if a {@linkplain
+     * FluxkeeperClientBuilder#singleSession single session} expires, and with {@link SubscriberStalledException} if the subscriber requests nothing for too long.
      */
     public Flux<TreeEvent> watch(WatchSpec spec) {
         return watch(spec, () -> {});
@@ -323,8 +323,8 @@ public final class FluxkeeperClient {
 
     /**
      * Streams the connection state as measured by the client's clock ({@link SessionState}): the current state
-     * immediately, then every change. Completes when the client is closed or, unless the client is {@linkplain
-     * FluxkeeperClientBuilder#lasting lasting}, when its session expires. A slow subscriber may miss states, but never
+     * immediately, then every change. Completes when the client is closed or, with {@link
+     * FluxkeeperClientBuilder#singleSession}, when its session expires. A slow subscriber may miss states, but never
      * the latest. The first state is emitted on the subscribing thread, later ones on the client's event loop.
      */
     public Flux<SessionState> sessionStates() {
@@ -350,8 +350,8 @@ public final class FluxkeeperClient {
 
     /**
      * Returns a view of this client whose writes are bound to one session, for use by a leader or lock holder. Once
-     * that session has ended, the view's writes fail with {@link SessionExpiredException}. Without the view, a
-     * {@linkplain FluxkeeperClientBuilder#lasting lasting} client would send them in its next session. The view's
+     * that session has ended, the view's writes fail with {@link SessionExpiredException}. Without the view, the
+     * client would send them in its next session. The view's
      * {@link #leaseLeft} also refers to the bound session. Closing the view closes this client.
      *
      * @param opened the session id from {@link SessionEvent.Opened}

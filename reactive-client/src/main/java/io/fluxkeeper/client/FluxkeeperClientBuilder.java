@@ -42,7 +42,7 @@ public final class FluxkeeperClientBuilder {
     private Codec codec = Codec.json();
     private boolean session = true;
     private boolean closeOnExit;
-    private boolean lasting;
+    private boolean lasting = true;
     private boolean learnsPeers = true;
     private Duration sessionTimeout = Duration.ofSeconds(10);
     private Duration connectTimeout = Duration.ofSeconds(3);
@@ -267,9 +267,18 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Makes the client survive session expiry by opening a new session. Watches, observations and caches miss nothing,
-     * and calls wait up to their {@code requestTimeout}. Only in-flight writes fail, because resending them in the new
-     * session could apply them twice. The old session's ephemeral znodes are gone;
+     * Ends the client when its session expires: its calls, watches and recipes then fail with {@link
+     * SessionExpiredException}. Use it for a program that must not outlive its ephemeral znodes.
+     */
+    public FluxkeeperClientBuilder singleSession() {
+        lasting = false;
+        return this;
+    }
+
+    /**
+     * Undoes {@link #singleSession}. By default, the client opens a new session after an expiry. Watches, observations
+     * and caches miss nothing, and calls wait up to their {@code requestTimeout}. Only in-flight writes fail, because
+     * resending them in the new session could apply them twice. The old session's ephemeral znodes are gone;
      * {@link FluxkeeperClient#sessionEvents} reports the loss.
      */
     public FluxkeeperClientBuilder lasting() {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Base class of client failures, grouped by what the caller can do: {@link RefusedException} (not applied; fails again
  * until the tree changes), {@link BadRequestException} (fix the call), {@link RetryableException} (not applied; retry),
- * {@link OutcomeUnknownException} (may have been applied), {@link SessionExpiredException} (reconnect),
+ * {@link OutcomeUnknownException} (may have been applied), {@link SessionExpiredException} (retry in the next session),
  * {@link SubscriberStalledException} (resume from its position), {@link ClientClosedException} and
  * {@link RecipeException}.
  *

@@ -13,7 +13,8 @@ import java.util.function.Consumer;
  */
 public sealed interface Freshness {
     /**
-     * Reads the connected peer's local state. This is the cheapest option, but the peer may lag behind the ensemble.
+     * Reads the connected peer's local state, which includes every write that was acknowledged before this client first
+     * connected. This is the cheapest option, but the peer may lag behind later writes of other clients.
      */
     static Freshness local() {
         return new Local();

@@ -4,8 +4,8 @@ import io.fluxkeeper.core.SessionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session has ended and its ephemeral znodes are gone. The call was not applied. Connect a new client or, if the
- * client is {@linkplain FluxkeeperClientBuilder#lasting lasting}, retry the call.
+ * The session has ended and its ephemeral znodes are gone. The call was not applied. Retry the call, or connect a new
+ * client if this one has a {@linkplain FluxkeeperClientBuilder#singleSession single session}.
  */
 public final class SessionExpiredException extends FluxkeeperException {
     private static final long serialVersionUID = 1L;

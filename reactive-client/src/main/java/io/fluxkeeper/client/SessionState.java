@@ -42,8 +42,8 @@ public sealed interface SessionState {
     record ReAttached() implements SessionState {}
 
     /**
-     * The session has expired. Connect a new client, unless this client is {@linkplain FluxkeeperClientBuilder#lasting
-     * lasting}.
+     * The session has expired. The client opens a new one, unless it was built with {@link
+     * FluxkeeperClientBuilder#singleSession}.
      */
     record Expired() implements SessionState {
         @Override

@@ -58,7 +58,7 @@ class SessionIT {
 
     @Test
     void earlyAndLateSubscribersLearnWhyTheClientTerminated() {
-        FluxkeeperClient client = scene.connect();
+        FluxkeeperClient client = scene.connect(scene.builder().singleSession(), 10);
         Mono<Void> termination = ClientInternals.recipeHost(client).termination();
         CompletableFuture<Void> early = termination.toFuture();
         AtomicBoolean retrying = new AtomicBoolean(true);
@@ -181,7 +181,7 @@ class SessionIT {
 
     @Test
     void expiryFailsResentWritesAsUnknownAndUnsentWritesAsNotApplied() {
-        FluxkeeperClient client = scene.connect(scene.builder(), 2);
+        FluxkeeperClient client = scene.connect(scene.builder().singleSession(), 2);
         CompletableFuture<?> sent = call(client.raw().set("/sent", null));
         server.expect(SetData.class);
         CompletableFuture<?> waits = call(client.raw().set("/waits", null));
@@ -212,7 +212,7 @@ class SessionIT {
 
     @Test
     void writeSentOnceAndRejectedAsExpiredFailsAsNotApplied() {
-        FluxkeeperClient client = scene.connect();
+        FluxkeeperClient client = scene.connect(scene.builder().singleSession(), 10);
         CompletableFuture<?> write = call(client.raw().set("/a", null));
         server.expect(SetData.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
         assertThatThrownBy(() -> get(write)).isInstanceOf(SessionExpiredException.class);
@@ -220,7 +220,7 @@ class SessionIT {
 
     @Test
     void sessionExpiredOnReattachTerminatesTheClient() {
-        FluxkeeperClient client = scene.connect();
+        FluxkeeperClient client = scene.connect(scene.builder().singleSession(), 10);
         server.stop();
         other.expect(OpenSession.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
         StepVerifier.create(client.sessionStates().filter(SessionState::isLast))

@@ -51,7 +51,7 @@ class SessionRenewalIT {
     }
 
     private FluxkeeperClient connect() {
-        return scene.connect(scene.builder().lasting(), 10);
+        return scene.connect(scene.builder(), 10);
     }
 
     private static ServerReply.SessionOpened session(SessionId session) {
@@ -127,7 +127,7 @@ class SessionRenewalIT {
 
     @Test
     void sentWritesAreNotResentAndQueuedWritesUseTheNewSession() {
-        FluxkeeperClient client = scene.connect(scene.builder().lasting(), 2);
+        FluxkeeperClient client = scene.connect(scene.builder(), 2);
         CompletableFuture<?> sent = call(client.raw().set("/sent", null));
         server.expect(SetData.class);
         CompletableFuture<?> waits = call(client.raw().set("/waits", null));
@@ -232,8 +232,8 @@ class SessionRenewalIT {
     }
 
     @Test
-    void ordinaryClientExpiresIfTheServiceHasLostABoundWrite() {
-        FluxkeeperClient client = scene.connect();
+    void aSingleSessionExpiresIfTheServiceHasLostABoundWrite() {
+        FluxkeeperClient client = scene.connect(scene.builder().singleSession(), 10);
 
         restoreTo(0, client);
         expectToStayAwayUntilTheExpiry(client);
@@ -313,7 +313,7 @@ class SessionRenewalIT {
 
     @Test
     void sessionBoundWriteIsNotSentInTheNewSession() {
-        FluxkeeperClient client = scene.connect(scene.builder().lasting(), 2);
+        FluxkeeperClient client = scene.connect(scene.builder(), 2);
         FluxkeeperClient bound = client.inSession(FIRST);
         CompletableFuture<?> sent = call(bound.raw().set("/a", null));
         server.expect(SetData.class).reply(dataSet(2));
@@ -337,7 +337,7 @@ class SessionRenewalIT {
 
     @Test
     void callBetweenSessionsHasItsOwnTimeout() {
-        FluxkeeperClient client = scene.connect(scene.builder().lasting().requestTimeout(Duration.ofSeconds(2)), 10);
+        FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
         expire(FIRST);
         CompletableFuture<?> write = call(client.raw().set("/a", null));
         CompletableFuture<?> read = call(client.raw().get("/a"));
@@ -431,7 +431,7 @@ class SessionRenewalIT {
 
     @Test
     void nonRenewingClientEmitsEventsForItsSingleSession() {
-        FluxkeeperClient client = scene.connect();
+        FluxkeeperClient client = scene.connect(scene.builder().singleSession(), 10);
         CompletableFuture<List<SessionEvent>> events =
                 client.sessionEvents().collectList().toFuture();
         scene.dropAndReconnect();

@@ -51,6 +51,7 @@ final class TestServer implements AutoCloseable {
     private volatile List<ServerReply.Member> members = List.of();
     private volatile boolean listening;
     private volatile boolean answersTiming = true;
+    private volatile boolean answersSyncs = true;
     private @Nullable CloseableChannel channel;
     private int port;
 
@@ -128,6 +129,11 @@ final class TestServer implements AutoCloseable {
     /** Leaves all status requests to the test, also those that the client could use to time this peer. */
     void scriptStatusRequests() {
         answersTiming = false;
+    }
+
+    /** Leaves the syncs of a client without a session to the test. */
+    void scriptSyncs() {
+        answersSyncs = false;
     }
 
     /** Sets the addresses of the members, whose ids count from 1. */
@@ -212,6 +218,9 @@ final class TestServer implements AutoCloseable {
         private Mono<Payload> one(Received<?> next) {
             if (next.request instanceof ClientRequest.ListMembers) { // the client polls this in every test
                 return Mono.just(DefaultPayload.create(CODEC.write(new ServerReply.Members(Zxid.ZERO, null, members))));
+            }
+            if (next.request instanceof ClientRequest.Sync sync && sync.stamp().session() == null && answersSyncs) {
+                return Mono.just(DefaultPayload.create(CODEC.write(new ServerReply.Synced(Zxid.ZERO))));
             }
             boolean asksStatus = next.request instanceof ClientRequest.EnsembleStatus;
             if (asksStatus && greeted && answersTiming) {

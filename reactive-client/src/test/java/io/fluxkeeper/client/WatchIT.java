@@ -593,7 +593,7 @@ class WatchIT {
         assertThatThrownBy(() -> get(call(client.watch(WatchSpec.znode("/a")).next())))
                 .isInstanceOf(ClientClosedException.class);
 
-        FluxkeeperClient second = scene.connect();
+        FluxkeeperClient second = scene.connect(scene.builder().singleSession(), 10);
         StepVerifier.create(second.watch(WatchSpec.znode("/a")))
                 .then(() -> server.expect(Watch.class))
                 .then(server::stop)

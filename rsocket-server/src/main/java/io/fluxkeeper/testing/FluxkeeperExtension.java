@@ -197,7 +197,6 @@ public final class FluxkeeperExtension
                     .givenAddressesOnly()
                     .sessionTimeout(sessionTimeout)
                     .requestTimeout(TIMEOUT)
-                    .lasting()
                     .connect()
                     .blockOptional(TIMEOUT)
                     .orElseThrow();

@@ -26,7 +26,6 @@ public final class Application {
                 .block(TIMEOUT);
         try (FluxkeeperConnection connection = FluxkeeperClient.builder()
                 .addresses("localhost:" + peer.clientAddress().port())
-                .lasting()
                 .open()) {
             ZnodeHandle lease = connection.client().at("/lease");
             lease.create(new Lease("anna", TIMEOUT)).block(TIMEOUT);

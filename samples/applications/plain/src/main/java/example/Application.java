@@ -19,7 +19,7 @@ public final class Application {
     /** @param args the peers, each as HOST:PORT */
     public static void main(String[] args) {
         try (FluxkeeperConnection connection =
-                FluxkeeperClient.builder().addresses(args).lasting().open()) {
+                FluxkeeperClient.builder().addresses(args).open()) {
             run(connection.client());
         }
         System.out.println("done");

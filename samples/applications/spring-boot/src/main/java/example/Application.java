@@ -26,11 +26,8 @@ public class Application {
     @Bean(destroyMethod = "") // the session ends when the ensemble stops
     FluxkeeperClient client(EmbeddedEnsemble ensemble) {
         String[] addresses = ensemble.addresses().stream().map(Object::toString).toArray(String[]::new);
-        FluxkeeperClient client = FluxkeeperClient.builder()
-                .addresses(addresses)
-                .lasting()
-                .connect()
-                .block(TIMEOUT);
+        FluxkeeperClient client =
+                FluxkeeperClient.builder().addresses(addresses).connect().block(TIMEOUT);
         client.at(Greeting.PATH).create("").block(TIMEOUT);
         return client;
     }

@@ -23,7 +23,7 @@ public final class ConnectionMonitor implements DisposableBean {
         CONNECTED,
         /** The client has lost its connection and is reconnecting. */
         SUSPENDED,
-        /** The session has expired; a client built with {@code lasting()} opens a new one. */
+        /** The session has expired; the client opens a new one, unless it has a single session. */
         EXPIRED,
         CLOSED
     }

@@ -43,7 +43,7 @@ public final class FluxkeeperAutoConfiguration {
                 ObjectProvider<ObservationRegistry> observations,
                 ObjectProvider<FluxkeeperClientCustomizer> customizers) {
             try {
-                FluxkeeperClientBuilder builder = properties.clientBuilder().lasting();
+                FluxkeeperClientBuilder builder = properties.clientBuilder();
                 observations.ifUnique(builder::observationRegistry);
                 ApplicationCodec.find(context).ifPresent(builder::codec);
                 customizers.orderedStream().forEach(customizer -> customizer.customize(builder));

@@ -57,11 +57,7 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
     public void beforeAll(ExtensionContext context) {
         ensemble = EmbeddedEnsemble.start(1, peer -> peer.set(ConfigKey.ZOOKEEPER_PORT, "0"))
                 .block(SOON);
-        client = FluxkeeperClient.builder()
-                .addresses(address())
-                .lasting()
-                .connect()
-                .block(SOON);
+        client = FluxkeeperClient.builder().addresses(address()).connect().block(SOON);
         // A new ensemble starts serving shortly before it supports creating parents.
         eventually(() -> assertThat(client.raw()
                         .create(CreateSpec.of("/stage/ready").withParents())

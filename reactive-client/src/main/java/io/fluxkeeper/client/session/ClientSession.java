@@ -55,8 +55,8 @@ import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 
 /**
- * A client's session with the ensemble, from the first connection until it is closed or expires. A client built with
- * {@code lasting()} opens a new session after session expiry: in-flight writes fail, while queued calls and all watches
+ * A client's session with the ensemble, from the first connection until it is closed or expires. A lasting client
+ * opens a new session after session expiry: in-flight writes fail, while queued calls and all watches
  * carry over. All state is confined to the client's event loop. {@link #read}, {@link #write}, {@link #states},
  * {@link #close} and the other methods marked thread-safe may be called on any thread; calls reach the loop through the
  * {@link CallQueue}.
@@ -86,6 +86,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     private final PeerDiscovery peerDiscovery;
     private final Heartbeats heartbeats;
     private final PeerLagProbe lagProbe;
+    private final InitialSync initialSync;
     private final WritePipeline writes;
     private final PendingReads reads;
     private final WatchRegistry watches;
@@ -155,6 +156,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
             writes.onWatchesSent();
             reads.sendQueued();
         });
+        this.initialSync =
+                new InitialSync(this, !options.session() && !readOnly, watches::sendQueued, reads::onSyncRefused);
         this.inbox = new CallQueue(loop, this::accept);
         this.pendingWrites = new PendingCalls(options.pendingWritesMax());
         this.pendingReads = new PendingCalls(options.pendingReadsMax());
@@ -687,6 +690,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         peerDiscovery.stop();
         heartbeats.detached();
         lagProbe.stop();
+        initialSync.stop();
         writes.detached();
         states.suspend();
         leave(left, cause != null ? cause : new NotReachableException(left.address() + ": " + why, null));
@@ -733,11 +737,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     }
 
     /**
-     * Replaces an expired session, for a client built with {@code lasting()}. Writes sent in the expired session fail;
+     * Replaces an expired session. Writes sent in the expired session fail;
      * everything else waits for the new session.
      */
     private void openNextSession(SessionId ended) {
-        LOG.info("session {} has expired; opening a new session", ended);
+        LOG.warn("session {} has expired, so its ephemeral znodes and locks are gone; opening a new session", ended);
         session = null;
         password = null;
         heartbeats.expired();
@@ -776,6 +780,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         LOG.info("{} {}", name(), last instanceof SessionState.Expired ? "has expired" : "is closed");
         heartbeats.stop();
         lagProbe.stop();
+        initialSync.stop();
         states.enter(last); // before failing the calls, so that their callers see the final state
         states.complete();
         events.lost(last instanceof SessionState.Expired ? SessionEvent.Reason.EXPIRED : SessionEvent.Reason.CLOSED);
@@ -823,6 +828,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     @Override
     public void sendReadsBefore(long order) {
         reads.sendQueuedBefore(order);
+    }
+
+    @Override
+    public boolean syncIfDue() {
+        return initialSync.startIfDue();
     }
 
     @Override
@@ -911,6 +921,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         @Override
         public void onOtherEnsemble() {
             atLeast = null;
+            initialSync.reset();
             staleReads.close();
         }
     }

@@ -33,6 +33,9 @@ final class PendingReads {
     private final CallList inFlight = new CallList();
     /** Reads that are waiting for a connection, or for earlier watches or writes to be sent. */
     private final CallList waiting = new CallList();
+    /** Reads that are waiting for the {@link InitialSync}. They do not hold up the calls that need no quorum. */
+    private final CallList unsynced = new CallList();
+
     /** Reads that are waiting for a retry, for example because the peer was too busy. */
     private final CallList later = new CallList();
 
@@ -46,6 +49,9 @@ final class PendingReads {
     }
 
     void sendQueued() {
+        if (unsynced.first() != null && !host.syncIfDue()) {
+            unsynced.drain(operation -> send((Read<?>) operation));
+        }
         sendQueuedBefore(Long.MAX_VALUE);
     }
 
@@ -61,9 +67,15 @@ final class PendingReads {
         return host.waitsForWatches(read) || writes.delays(read);
     }
 
+    /** Makes the reads that wait for the sync report this failure if they time out. */
+    void onSyncRefused(Throwable why) {
+        unsynced.forEach(read -> read.lastFailure = why);
+    }
+
     void forEach(java.util.function.Consumer<ClientCall<?>> action) {
         inFlight.forEach(action);
         waiting.forEach(action);
+        unsynced.forEach(action);
         later.forEach(action);
     }
 
@@ -94,6 +106,8 @@ final class PendingReads {
         CallList.remove(read);
         if (link == null || mustWait(read)) {
             waiting.addLast(read);
+        } else if (InitialSync.precedes(read.route) && host.syncIfDue()) {
+            unsynced.addLast(read);
         } else {
             inFlight.addLast(read);
             try {

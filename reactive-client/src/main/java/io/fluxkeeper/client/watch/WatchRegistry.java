@@ -121,7 +121,8 @@ public final class WatchRegistry {
         }
     }
 
-    private void sendQueued() {
+    /** Sends the watches and calls that no longer have to wait. */
+    public void sendQueued() {
         sendScheduled = false;
         starting.send();
         sendWaitingCalls.run();
@@ -144,7 +145,7 @@ public final class WatchRegistry {
         void send() {
             for (int free = OPENING_MAX - opening.size(); free > 0 && !queued.isEmpty(); free--) {
                 Link link = host.link();
-                if (link == null) {
+                if (link == null || host.syncIfDue()) {
                     return;
                 }
                 WatchSubscription watch = first();

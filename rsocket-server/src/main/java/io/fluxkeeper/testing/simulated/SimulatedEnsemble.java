@@ -80,10 +80,7 @@ public final class SimulatedEnsemble {
     }
 
     private FluxkeeperClientBuilder builder() {
-        return FluxkeeperClient.builder()
-                .addresses(addresses())
-                .sessionTimeout(SESSION_TIMEOUT)
-                .lasting();
+        return FluxkeeperClient.builder().addresses(addresses()).sessionTimeout(SESSION_TIMEOUT);
     }
 
     /**

@@ -108,6 +108,7 @@ class HerdFreeFailOverTest {
         List<FluxkeeperClient> connected = Flux.range(0, count)
                 .flatMap(
                         i -> FluxkeeperClient.builder()
+                                .singleSession()
                                 .addresses(addresses)
                                 .sessionTimeout(Duration.ofSeconds(30))
                                 .requestTimeout(SOON)

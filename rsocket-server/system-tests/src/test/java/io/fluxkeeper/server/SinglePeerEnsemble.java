@@ -78,8 +78,10 @@ public final class SinglePeerEnsemble implements AutoCloseable {
     }
 
     FluxkeeperClient client(UnaryOperator<FluxkeeperClientBuilder> options) {
-        FluxkeeperClient client = options.apply(
-                        FluxkeeperClient.builder().addresses(address()).sessionTimeout(SESSION_TIMEOUT))
+        FluxkeeperClient client = options.apply(FluxkeeperClient.builder()
+                        .addresses(address())
+                        .sessionTimeout(SESSION_TIMEOUT)
+                        .singleSession())
                 .connect()
                 .block(SOON);
         clients.add(client);

@@ -64,9 +64,12 @@ class StaleReadsTest {
     }
 
     private void loseQuorum() {
+        FluxkeeperClient probe = client(FluxkeeperClientBuilder::withoutSession);
+        probe.at("/")
+                .exists()
+                .block(SOON); // after this first read, the peer answers it for as long as it answers anybody
         ensemble.kill(new PeerId(2)).then(ensemble.kill(new PeerId(3))).block(SOON);
-        await().until(() -> client(FluxkeeperClientBuilder::withoutSession)
-                        .at("/")
+        await().until(() -> probe.at("/")
                         .exists()
                         .timeout(Duration.ofMillis(500))
                         .onErrorReturn(false)

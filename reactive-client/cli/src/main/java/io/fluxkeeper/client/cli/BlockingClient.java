@@ -132,6 +132,7 @@ final class BlockingClient implements AutoCloseable {
             FluxkeeperClientBuilder all = FluxkeeperClient.builder()
                     .addresses(addresses)
                     .requestTimeout(timeout)
+                    .singleSession() // a command must not continue as if its ephemeral znodes still existed
                     .pin(pin);
             tls.accept(all);
             addCredentials.accept(all);

@@ -37,6 +37,7 @@ class LoadBalancerIT extends Installation {
         String connect = "--connect=" + balancer;
         String token = "--token-file=" + follower.data.resolve("operator.token");
         FluxkeeperClient holder = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(peers.get(2).address())
                 .connect()
                 .block(SOON);

@@ -56,6 +56,7 @@ final class AcknowledgedWrites {
         int before = acknowledged.size();
         try {
             FluxkeeperClient client = FluxkeeperClient.builder()
+                    .singleSession()
                     .addresses(machines.addresses(by))
                     .sessionTimeout(REQUEST) // with a session, writes are retried after a leader failure
                     .requestTimeout(REQUEST)

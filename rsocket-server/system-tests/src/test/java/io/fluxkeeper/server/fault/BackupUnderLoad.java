@@ -108,15 +108,15 @@ class BackupUnderLoad {
     @Test
     void restoredTreeMatchesTheStateAtTheBackupZxid() throws Exception {
         System.out.println("-Dbackup.seed=" + SEED);
-        FluxkeeperClient writer = connect(plain -> plain);
+        FluxkeeperClient writer = connect(FluxkeeperClientBuilder::singleSession);
         writer.raw()
                 .create(PacedWrites.TOP, null)
                 .then(writer.raw().create(SETTING, "kept".getBytes(UTF_8)))
                 .then(writer.raw().create("/lock", null, CreateMode.EPHEMERAL))
                 .block(SOON);
-        OldClient withSession = new OldClient(connect(plain -> plain));
+        OldClient withSession = new OldClient(connect(FluxkeeperClientBuilder::singleSession));
         OldClient without = new OldClient(connect(FluxkeeperClientBuilder::withoutSession));
-        OldClient lasting = new OldClient(connect(FluxkeeperClientBuilder::lasting));
+        OldClient lasting = new OldClient(connect(plain -> plain));
         Set<Watcher.Event.KeeperState> states = ConcurrentHashMap.newKeySet();
         try (ZooKeeper zooKeeper =
                 new ZooKeeper("127.0.0.1:" + ports.get(3), 40_000, event -> states.add(event.getState()))) {

@@ -76,7 +76,6 @@ final class ChangeoverWorker {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(addresses)
                 .sessionTimeout(Duration.ofMillis(SESSION_MILLIS))
-                .lasting()
                 .connect()
                 .block();
         return (path, shared, work) -> {

@@ -60,6 +60,7 @@ class DivergedStateIT {
 
     private static void write(ProcessEnsemble ensemble, String name) {
         FluxkeeperClient client = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(ensemble.peer(2).clientAddress, ensemble.peer(3).clientAddress)
                 .connect()
                 .block(SOON);

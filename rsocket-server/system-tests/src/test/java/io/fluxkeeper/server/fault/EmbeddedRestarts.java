@@ -22,6 +22,7 @@ class EmbeddedRestarts {
         try {
             ensemble.ready().block(SOON);
             FluxkeeperClient client = FluxkeeperClient.builder()
+                    .singleSession()
                     .addresses(
                             ensemble.addresses().stream().map(Object::toString).toArray(String[]::new))
                     .requestTimeout(SOON)

@@ -113,6 +113,7 @@ final class FloodedPeer implements AutoCloseable {
     void start() {
         launch();
         bystander = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(process.clientAddress)
                 .requestTimeout(SOON)
                 .connect()

@@ -124,6 +124,7 @@ class FullDiskIT {
             ensemble.started(peer -> peer.launchBy(SmallDisk.launcher(peer.data(), SMALL_MIB)))
                     .awaitServing();
             FluxkeeperClient client = FluxkeeperClient.builder()
+                    .singleSession()
                     .addresses(ensemble.addresses())
                     .requestTimeout(Duration.ofSeconds(3))
                     .connect()
@@ -255,6 +256,7 @@ class FullDiskIT {
             }
             assertThat(ensemble.awaitLeader()).isSameAs(full);
             FluxkeeperClient client = FluxkeeperClient.builder()
+                    .singleSession()
                     .addresses(full.clientAddress)
                     .requestTimeout(SOON)
                     .connect()
@@ -316,6 +318,7 @@ class FullDiskIT {
         peer.launchBy(SmallDisk.fullLauncher(data, SMALL_MIB));
         peer.start();
         FluxkeeperClient client = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(address)
                 .sessionTimeout(Duration.ofSeconds(60))
                 .requestTimeout(SOON)
@@ -382,6 +385,7 @@ class FullDiskIT {
 
     private static FluxkeeperClient connectToTheOthers(ProcessEnsemble ensemble) {
         return FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(ensemble.peer(2).clientAddress, ensemble.peer(3).clientAddress)
                 .requestTimeout(SOON)
                 .connect()

@@ -88,6 +88,7 @@ class HeapExhaustedIT {
         try (ProcessEnsemble ensemble = ProcessEnsemble.of("zab", directory)) {
             ensemble.awaitServing();
             FluxkeeperClient client = FluxkeeperClient.builder()
+                    .singleSession()
                     .addresses(ensemble.addresses())
                     .connect()
                     .block(SOON);
@@ -116,8 +117,11 @@ class HeapExhaustedIT {
     private void outlives(int heapMib, Consumer<FluxkeeperClient> load) {
         String address = "127.0.0.1:" + TestPorts.take(1).get(0);
         try (ChildProcess peer = start(heapMib, address, directory.resolve("output"))) {
-            FluxkeeperClient client =
-                    FluxkeeperClient.builder().addresses(address).connect().block(SOON);
+            FluxkeeperClient client = FluxkeeperClient.builder()
+                    .singleSession()
+                    .addresses(address)
+                    .connect()
+                    .block(SOON);
             load.accept(client);
             client.close().block(SOON);
             assertThat(peer.isAlive()).isTrue();

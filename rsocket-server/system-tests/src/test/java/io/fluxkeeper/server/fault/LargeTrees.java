@@ -189,6 +189,7 @@ class LargeTrees {
 
     private static FluxkeeperClient connect(ServerProcess peer) {
         return FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(peer.clientAddress)
                 .sessionTimeout(Duration.ofMinutes(1))
                 .requestTimeout(SOON)

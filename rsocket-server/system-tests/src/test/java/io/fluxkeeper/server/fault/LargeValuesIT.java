@@ -75,6 +75,7 @@ class LargeValuesIT {
 
     private static FluxkeeperClient connect(String... addresses) {
         return FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(addresses)
                 .sessionTimeout(Duration.ofSeconds(60))
                 .requestTimeout(SOON)

@@ -45,6 +45,7 @@ class LockRoundsIT {
     void suspendHolders(ProcessEnsemble ensemble, int rounds, Path logs) throws InterruptedException {
         try {
             FluxkeeperClient client = FluxkeeperClient.builder()
+                    .singleSession()
                     .addresses(ensemble.addresses())
                     .requestTimeout(SOON)
                     .connect()

@@ -35,7 +35,6 @@ final class LockWorker {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(args[2])
                 .sessionTimeout(Duration.ofMillis(Long.parseLong(args[1])))
-                .lasting()
                 .connect()
                 .block(SOON);
         Flux.merge(

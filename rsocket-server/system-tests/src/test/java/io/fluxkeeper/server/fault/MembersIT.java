@@ -199,8 +199,11 @@ class MembersIT {
                 .filter(machine -> machines.get(machine).isUp())
                 .map(machine -> machines.get(machine).clientAddress())
                 .toArray(String[]::new);
-        FluxkeeperClient client =
-                FluxkeeperClient.builder().addresses(serving).connect().block(SOON);
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .singleSession()
+                .addresses(serving)
+                .connect()
+                .block(SOON);
         client.admin().members().change(changes).block(SOON);
         TreeSet<Integer> wanted = new TreeSet<>(on.keySet());
         changes.forEach((id, place) -> {

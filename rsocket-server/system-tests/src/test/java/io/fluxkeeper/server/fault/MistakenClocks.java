@@ -87,6 +87,7 @@ class MistakenClocks {
     private static void assertThatSessionsEnd(Machines machines) {
         FaultyProxy wire = new FaultyProxy(machines.get(1).clientPort);
         FluxkeeperClient silent = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses("127.0.0.1:" + wire.port())
                 .sessionTimeout(SESSION)
                 .connect()

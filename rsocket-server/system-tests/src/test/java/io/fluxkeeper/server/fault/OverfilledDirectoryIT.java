@@ -131,6 +131,7 @@ class OverfilledDirectoryIT {
 
     private FluxkeeperClient operator() throws IOException {
         return FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(peer.clientAddress)
                 .authenticate(
                         "super",

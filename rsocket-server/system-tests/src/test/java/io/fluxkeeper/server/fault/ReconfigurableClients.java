@@ -49,6 +49,7 @@ final class ReconfigurableClients {
         @Override
         void connect(@Nullable TlsFilesOfUser tls) {
             FluxkeeperClientBuilder builder = FluxkeeperClient.builder()
+                    .singleSession()
                     .addresses(addresses)
                     .sessionTimeout(Duration.ofMillis(SESSION_MILLIS))
                     .requestTimeout(SOON);

@@ -62,6 +62,7 @@ final class RecordedClient implements AutoCloseable {
         this.client = client;
         random = new SplittableRandom(seed);
         service = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(addresses)
                 .sessionTimeout(Duration.ofSeconds(20))
                 .requestTimeout(SOON)
@@ -76,7 +77,8 @@ final class RecordedClient implements AutoCloseable {
     }
 
     /** Returns the failure that stopped the client early, or null. */
-    @Nullable Throwable failure() {
+    @Nullable
+    Throwable failure() {
         return failure;
     }
 
@@ -156,7 +158,8 @@ final class RecordedClient implements AutoCloseable {
     }
 
     /** The zxid of the first write that was answered; null when none was. */
-    @Nullable Zxid firstWrite() {
+    @Nullable
+    Zxid firstWrite() {
         return lines.stream()
                 .filter(line -> line.number() > 0 && line.reply() != null)
                 .map(line -> line.reply().zxid())

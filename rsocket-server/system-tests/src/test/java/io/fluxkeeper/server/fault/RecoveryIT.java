@@ -142,6 +142,7 @@ class RecoveryIT {
                 ensemble.peers.stream().filter(peer -> peer != leader).toList();
         FluxkeeperClient unnumbered = ensemble.connectTo(leader);
         FluxkeeperClient numbered = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(leader.clientAddress, others.get(0).clientAddress, others.get(1).clientAddress)
                 .sessionTimeout(Duration.ofSeconds(20))
                 .requestTimeout(SOON)

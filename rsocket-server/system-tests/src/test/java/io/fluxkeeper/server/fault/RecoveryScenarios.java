@@ -598,6 +598,7 @@ class RecoveryScenarios {
 
     private <T> T call(int host, Function<FluxkeeperClient, Mono<T>> request) {
         Mono<FluxkeeperClient> client = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(peers.get(host).clientAddress)
                 .givenAddressesOnly()
                 .requestTimeout(SOON)

@@ -53,6 +53,7 @@ class SilentLeaderRounds {
     private static long pauseMillis(ProcessEnsemble ensemble) throws InterruptedException {
         ServerProcess leader = ensemble.awaitLeader();
         FluxkeeperClient client = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(ensemble.peer(leader.id % 3 + 1).clientAddress)
                 .connect()
                 .block(SOON);

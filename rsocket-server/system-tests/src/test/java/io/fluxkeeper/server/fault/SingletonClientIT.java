@@ -76,7 +76,7 @@ class SingletonClientIT {
 
     @Test
     void renewingClientSurvivesSessionExpiryAndMissesNoChange() throws IOException, InterruptedException {
-        try (Application application = new Application(client().lasting())) {
+        try (Application application = new Application(client())) {
             resize(1, 5);
             cutUntilTheSessionIsOver();
             resize(6, 10);
@@ -103,8 +103,8 @@ class SingletonClientIT {
     }
 
     @Test
-    void nonRenewingClientFailsAfterSessionExpiry() throws IOException, InterruptedException {
-        try (Application application = new Application(client())) {
+    void aSingleSessionClientFailsAfterSessionExpiry() throws IOException, InterruptedException {
+        try (Application application = new Application(client().singleSession())) {
             cutUntilTheSessionIsOver();
             cable.heal();
             await().until(() -> application.client.sessionStates().blockLast(SOON) != null);

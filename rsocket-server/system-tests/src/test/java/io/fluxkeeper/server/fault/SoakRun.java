@@ -167,6 +167,7 @@ class SoakRun {
                 });
         ensemble.awaitServing();
         client = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(ensemble.addresses())
                 .connect()
                 .block(SOON);

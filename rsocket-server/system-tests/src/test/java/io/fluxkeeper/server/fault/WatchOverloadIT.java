@@ -70,6 +70,7 @@ class WatchOverloadIT {
 
     private FluxkeeperClient client() {
         FluxkeeperClient client = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(peer.clientAddress)
                 .sessionTimeout(Duration.ofSeconds(30))
                 .connect()

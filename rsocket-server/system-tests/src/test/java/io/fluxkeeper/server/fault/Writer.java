@@ -38,6 +38,7 @@ final class Writer {
     Writer(int number, String... addresses) {
         path = "/load/w" + number;
         client = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(addresses)
                 .sessionTimeout(Duration.ofSeconds(20))
                 .requestTimeout(Duration.ofSeconds(60))

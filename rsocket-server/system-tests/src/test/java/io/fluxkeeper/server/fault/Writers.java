@@ -27,6 +27,7 @@ final class Writers {
 
     static Writers started(String... addresses) {
         FluxkeeperClient setUp = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(addresses)
                 .connect()
                 .block(SOON); // the session makes it exactly-once

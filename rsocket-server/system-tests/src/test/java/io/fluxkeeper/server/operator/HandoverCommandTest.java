@@ -55,6 +55,7 @@ class HandoverCommandTest {
     void leaderTransferLosesNoWrites(String consensus) throws Exception {
         start(consensus);
         FluxkeeperClient client = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(ensemble.addresses().stream().map(Object::toString).toArray(String[]::new))
                 .connect()
                 .block(SOON);

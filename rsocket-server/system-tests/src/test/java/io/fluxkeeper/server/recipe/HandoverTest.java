@@ -57,6 +57,7 @@ class HandoverTest {
         List<FluxkeeperClient> clients = Flux.range(0, CLIENTS)
                 .flatMap(
                         i -> FluxkeeperClient.builder()
+                                .singleSession()
                                 .addresses(server.clientAddress().toString())
                                 .sessionTimeout(Duration.ofSeconds(60))
                                 .requestTimeout(SOON)

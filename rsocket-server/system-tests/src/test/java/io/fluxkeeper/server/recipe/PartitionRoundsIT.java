@@ -117,7 +117,6 @@ public class PartitionRoundsIT {
                 .givenAddressesOnly()
                 .sessionTimeout(SESSION)
                 .requestTimeout(SOON)
-                .lasting()
                 .connect()
                 .block(SOON);
         members.add(new Member(client, wires, owners.work(partitions, client, Worker.named("worker-" + joined++))));

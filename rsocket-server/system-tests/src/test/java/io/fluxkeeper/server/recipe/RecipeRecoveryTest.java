@@ -87,7 +87,6 @@ class RecipeRecoveryTest {
                 .addresses(address)
                 .sessionTimeout(SESSION)
                 .requestTimeout(requestTimeout)
-                .lasting()
                 .connect()
                 .retry(10)
                 .block(SOON);
@@ -97,7 +96,6 @@ class RecipeRecoveryTest {
         return FluxkeeperClient.builder()
                 .addresses(ensemble.addresses().get(0).toString())
                 .sessionTimeout(sessionTimeout)
-                .lasting()
                 .connect()
                 .block(SOON);
     }

@@ -155,7 +155,7 @@ class DivergedHistoryIT {
     void noStreamSilentlyResumesOnADivergedHistory(boolean emptied, int changesSince) throws IOException {
         start();
         write("kept", 5);
-        FluxkeeperClient early = builder().connect().block(SOON);
+        FluxkeeperClient early = builder().singleSession().connect().block(SOON);
         stop();
         copy(directory.resolve("data"), directory.resolve("copy"));
         start();

@@ -61,6 +61,7 @@ class ManyWatchesIT {
 
     private static FluxkeeperClient connect(List<HostPort> addresses) {
         return FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(addresses.stream().map(HostPort::toString).toArray(String[]::new))
                 .sessionTimeout(Duration.ofSeconds(30))
                 .connect()

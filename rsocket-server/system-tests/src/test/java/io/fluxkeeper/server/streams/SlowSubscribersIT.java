@@ -136,7 +136,8 @@ class SlowSubscribersIT {
     }
 
     private static FluxkeeperClient connect(String address) {
-        FluxkeeperClientBuilder builder = FluxkeeperClient.builder().addresses(address);
+        FluxkeeperClientBuilder builder =
+                FluxkeeperClient.builder().singleSession().addresses(address);
         return builder.sessionTimeout(Duration.ofSeconds(60)).connect().block(SOON);
     }
 

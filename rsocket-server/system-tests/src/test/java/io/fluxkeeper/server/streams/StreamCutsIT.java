@@ -83,6 +83,7 @@ public class StreamCutsIT {
             wires.add(FaultyProxy.withSmallBuffers(address.port()));
         }
         client = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(wires.stream().map(FaultyProxy::address).toArray(String[]::new))
                 .givenAddressesOnly()
                 .retryDelay(Duration.ofMillis(5), Duration.ofMillis(50))

@@ -40,6 +40,7 @@ final class TreeWriter {
         this.top = top + "/w" + number;
         this.random = new SplittableRandom(number);
         this.client = FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(addresses)
                 .requestTimeout(Duration.ofMinutes(2))
                 .connect()

@@ -101,7 +101,7 @@ public final class ClientChaos {
     }
 
     private void startWriter() {
-        FluxkeeperClient writer = ensemble.await(builder().lasting().connect());
+        FluxkeeperClient writer = ensemble.await(builder().connect());
         ensemble.await(writer.at(ROOT).put(""));
         Mono<Stat> write = Mono.defer(() -> writer.at(ROOT).set(""))
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, CHECK_INTERVAL))

@@ -145,7 +145,9 @@ class GrayFailureTest {
     }
 
     private static FluxkeeperClientBuilder builder(SimulatedEnsemble ensemble, PeerId peer) {
-        return FluxkeeperClient.builder().addresses(ensemble.addresses().split(",", -1)[peer.value() - 1]);
+        return FluxkeeperClient.builder()
+                .singleSession()
+                .addresses(ensemble.addresses().split(",", -1)[peer.value() - 1]);
     }
 
     /** Connects a sessionless client to the follower. The client also knows the other peers. */

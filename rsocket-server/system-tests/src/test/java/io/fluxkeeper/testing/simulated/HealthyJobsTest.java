@@ -70,8 +70,7 @@ class HealthyJobsTest {
     void anOutageIsNoCrash(boolean ofTheService) {
         simulate((ensemble, client) -> {
             ensemble.await(fill(client, 1));
-            SimulatedProcess consumer =
-                    ensemble.start("a", options -> options.lasting(), own -> QUEUE.consume(own, 1, n -> Mono.never()));
+            SimulatedProcess consumer = ensemble.start("a", own -> QUEUE.consume(own, 1, n -> Mono.never()));
             ensemble.runFor(ofSeconds(1));
             for (int i = 0; i < INTERRUPTIONS; i++) {
                 if (ofTheService) {

@@ -78,6 +78,7 @@ class MovedEnsembleTest {
     void aClientThatUsesOnlyItsGivenAddressesReportsTheNewOnes() {
         THREE.run(ensemble -> {
             FluxkeeperClient client = ensemble.await(FluxkeeperClient.builder()
+                    .singleSession()
                     .addresses(ensemble.addresses())
                     .givenAddressesOnly()
                     .requestTimeout(MOVE_MAX)
@@ -95,7 +96,7 @@ class MovedEnsembleTest {
 
         static Clients connect(SimulatedEnsemble ensemble, String addresses) {
             Supplier<FluxkeeperClientBuilder> builder =
-                    () -> FluxkeeperClient.builder().addresses(addresses);
+                    () -> FluxkeeperClient.builder().singleSession().addresses(addresses);
             List<TreeEvent> watched = new ArrayList<>();
             builder.get()
                     .withoutSession()
@@ -126,6 +127,7 @@ class MovedEnsembleTest {
             PeerId observer = Operator.startPeers(ensemble, 1).get(0);
             Operator.moveTo(ensemble, voters, List.of(observer));
             FluxkeeperClient voter = ensemble.await(FluxkeeperClient.builder()
+                    .singleSession()
                     .addresses(Operator.addressOf(ensemble, ensemble.leader()))
                     .connect());
 

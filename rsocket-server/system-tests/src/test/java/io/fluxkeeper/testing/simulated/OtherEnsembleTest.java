@@ -52,7 +52,6 @@ class OtherEnsembleTest {
             return FluxkeeperClient.builder()
                     .addresses(addresses)
                     .sessionTimeout(SESSION_TIMEOUT)
-                    .lasting()
                     .pin(new EnsemblePin(warnings::add));
         }
 

@@ -119,9 +119,7 @@ public final class RecipeChaos {
     private RecipeChaos(SimulatedEnsemble ensemble) {
         this.ensemble = ensemble;
         this.owners = new OwnerChecks(ensemble);
-        this.observer = ensemble.await(authenticated(FluxkeeperClient.builder()
-                        .addresses(ensemble.addresses())
-                        .lasting())
+        this.observer = ensemble.await(authenticated(FluxkeeperClient.builder().addresses(ensemble.addresses()))
                 .connect());
     }
 

@@ -131,7 +131,6 @@ class RecipeExpiryTest {
                     defaults -> FluxkeeperClient.builder()
                             .addresses(address)
                             .sessionTimeout(SimulatedEnsemble.SESSION_TIMEOUT)
-                            .lasting()
                             .connectTimeout(Duration.ofMinutes(1))
                             .observationRegistry(first.registry()),
                     client -> recipe.run(client, "/recipe", other));
@@ -150,7 +149,7 @@ class RecipeExpiryTest {
     }
 
     @Test
-    void recipeFailsIfTheClientIsNotLasting() {
+    void recipeFailsIfTheClientHasASingleSession() {
         Simulation.peers(1).seed(1).run(ensemble -> {
             NthCall first = new NthCall(1);
             List<Throwable> failures = new ArrayList<>();
@@ -159,6 +158,7 @@ class RecipeExpiryTest {
                     lasting -> FluxkeeperClient.builder()
                             .addresses(ensemble.addresses())
                             .sessionTimeout(SimulatedEnsemble.SESSION_TIMEOUT)
+                            .singleSession()
                             .observationRegistry(first.registry())
                             .connect()
                             .flatMap(client -> firstPartition(client, "/parts"))

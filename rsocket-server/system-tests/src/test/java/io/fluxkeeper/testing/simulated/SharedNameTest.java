@@ -38,7 +38,7 @@ class SharedNameTest {
     }
 
     private static FluxkeeperClientBuilder builder() {
-        return FluxkeeperClient.builder().addresses("peers:7400");
+        return FluxkeeperClient.builder().singleSession().addresses("peers:7400");
     }
 
     private static void isolateFirst(SimulatedEnsemble ensemble) {

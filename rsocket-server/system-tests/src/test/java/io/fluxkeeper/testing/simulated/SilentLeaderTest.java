@@ -80,6 +80,7 @@ class SilentLeaderTest {
 
     private static FluxkeeperClient clientOfAFollower(SimulatedEnsemble ensemble) {
         String follower = ensemble.addresses().split(",", -1)[ensemble.leader().value() % 3];
-        return ensemble.await(FluxkeeperClient.builder().addresses(follower).connect());
+        return ensemble.await(
+                FluxkeeperClient.builder().singleSession().addresses(follower).connect());
     }
 }

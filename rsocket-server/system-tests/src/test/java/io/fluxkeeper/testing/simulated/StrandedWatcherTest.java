@@ -98,6 +98,7 @@ class StrandedWatcherTest {
                 .subscribe(event -> seen.add(event.text()));
         PeerId peer = ensemble.await(watcher.admin().status()).peer();
         FluxkeeperClient writer = ensemble.await(FluxkeeperClient.builder()
+                .singleSession()
                 .addresses(
                         Operator.addressOf(ensemble, othersThan(ensemble, peer).get(0)))
                 .connect());
@@ -178,7 +179,7 @@ class StrandedWatcherTest {
     }
 
     private static FluxkeeperClientBuilder builder(SimulatedEnsemble ensemble) {
-        return FluxkeeperClient.builder().addresses(ensemble.addresses());
+        return FluxkeeperClient.builder().singleSession().addresses(ensemble.addresses());
     }
 
     private static List<PeerId> othersThan(SimulatedEnsemble ensemble, PeerId peer) {

@@ -164,6 +164,7 @@ class ZonesTest {
             ensemble.start(
                     "beside " + peer,
                     anywhere -> FluxkeeperClient.builder()
+                            .singleSession()
                             .addresses(address)
                             .connect()
                             .doOnNext(client::complete));

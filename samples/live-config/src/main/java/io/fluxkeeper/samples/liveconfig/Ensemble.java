@@ -33,7 +33,6 @@ final class Ensemble implements AutoCloseable {
         this.client = FluxkeeperClient.builder()
                 .addresses(addresses.toArray(String[]::new))
                 .requestTimeout(REQUEST_TIME)
-                .lasting()
                 .connect()
                 .blockOptional(TIMEOUT)
                 .orElseThrow();

@@ -45,7 +45,6 @@ final class CountingWorker {
         Mono<FluxkeeperClient> connecting = FluxkeeperClient.builder()
                 .addresses(args[1])
                 .sessionTimeout(SESSION)
-                .lasting()
                 .connect()
                 .doOnNext(connected -> System.out.println(args[0] + READY));
         Worker worker = Worker.named(args[0]).concurrency(2).grace(SESSION);

@@ -97,7 +97,6 @@ public final class WordCount {
             Corpus corpus = Corpus.write(group.directory(), FILES, WORDS_EACH, random);
             FluxkeeperClient client = FluxkeeperClient.builder()
                     .addresses(ensemble.addresses().toArray(String[]::new))
-                    .lasting()
                     .connect()
                     .blockOptional(TIMEOUT)
                     .orElseThrow();
