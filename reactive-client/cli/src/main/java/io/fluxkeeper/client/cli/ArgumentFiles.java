@@ -5,7 +5,7 @@ import java.util.Set;
 /**
  * Lets users read arguments from a file. An argument {@code @FILE} that precedes the znode path is replaced by the
  * words in that file, as in {@code fluxkeeper @production get /a}. A leading {@code @} is taken literally after the
- * znode path, and in the value of {@code --after} or {@code --file}.
+ * znode path or {@code --}, and in the value of {@code --after} or {@code --file}.
  */
 final class ArgumentFiles {
     private static final String AT = "@";
@@ -22,7 +22,7 @@ final class ArgumentFiles {
             if (isData && args[i].startsWith(AT)) {
                 safe[i] = AT + args[i];
             }
-            afterPath |= args[i].startsWith("/");
+            afterPath |= args[i].startsWith("/") || args[i].equals(ProgramArguments.END_OF_OPTIONS);
         }
         return safe;
     }

@@ -76,7 +76,7 @@ abstract class HoldingCommand extends ServiceCommand {
     ZnodePath path = ZnodePath.ROOT;
 
     @Parameters(
-            index = "1",
+            index = "1..*",
             arity = "1..*",
             paramLabel = "COMMAND",
             description = "The program to run, with its arguments. Put -- before the program name.")

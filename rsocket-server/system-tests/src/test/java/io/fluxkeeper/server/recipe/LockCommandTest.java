@@ -88,7 +88,12 @@ class LockCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"lock /a -s JOB x, x", "lock -w 1m /a JOB x, x", "lock -s /a -- JOB x -s, x -s"})
+    @CsvSource({
+        "lock /a -s JOB x, x",
+        "lock -w 1m /a JOB x, x",
+        "lock -s /a -- JOB x -s, x -s",
+        "lock /a -- JOB -- x --, -- x --"
+    })
     void theProgramGetsItsArguments(String line, String passed) throws IOException {
         Path job = Files.writeString(directory.resolve("job"), "printf %s \"$*\" > " + log());
 
@@ -165,6 +170,12 @@ class LockCommandTest {
         "lock /a true x -s",
         "lock /a true x --timeout=1m",
         "lock /a true -sn",
+        "lock /a true x --help",
+        "lock /a true checkout -- file",
+        "lock /a true -- -s",
+        "lead /a true x --",
+        "watch /a true -- x",
+        "mirror --once /a file true -- x",
         "lead /a true --name me",
         "watch /a true --count 1",
         "lock /a true --leave-background",
