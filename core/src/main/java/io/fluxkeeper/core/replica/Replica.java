@@ -786,6 +786,11 @@ public final class Replica {
         }
 
         @Override
+        public void onConnectionPaused(ReplicaInput.ConnectionPaused input) {
+            sessions.touchAll(input.connection());
+        }
+
+        @Override
         public void onItemsSent(ReplicaInput.ItemsSent input) {
             watches.itemsSent(input.connection(), input.bytes());
         }

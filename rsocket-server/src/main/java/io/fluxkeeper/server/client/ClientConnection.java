@@ -14,9 +14,12 @@ import io.fluxkeeper.server.audit.AuditTrail;
 import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
+import io.fluxkeeper.server.front.PartialFrameBudget;
+import io.fluxkeeper.server.front.PausedSessions;
 import io.netty.channel.Channel;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -29,6 +32,9 @@ import reactor.core.publisher.Mono;
  * {@link WatchStreamProcessor}. Confined to the connection's event loop.
  */
 final class ClientConnection implements RSocket, FrontConnection {
+    /** A quarter of the shortest usual session timeout. Only the replica knows this connection's sessions. */
+    private static final Duration RENEWAL_INTERVAL = Duration.ofMillis(250);
+
     private final ConnectionServices connection;
     private final RSocketRequestReader reader;
     private final ClientRequestProcessor requests;
@@ -137,6 +143,29 @@ final class ClientConnection implements RSocket, FrontConnection {
     @Override
     public void dropped(List<WatchItem> items) {
         connection.sentItems.track(ItemSize.of(items), () -> {});
+    }
+
+    /** A client's heartbeats are behind its frame, so they cannot be read while that frame waits for memory. */
+    void renewSessionsWhileWaiting(PartialFrameBudget.FrameAccount unfinished) {
+        PausedSessions.Reading reading = new PausedSessions.Reading() {
+            @Override
+            public boolean isPaused() {
+                return unfinished.isWaiting() && !connection.isClosing();
+            }
+
+            @Override
+            public Duration renewalInterval() {
+                return RENEWAL_INTERVAL;
+            }
+
+            @Override
+            public void renewSessions() {
+                // If the mailbox is full, the next renewal follows in time.
+                boolean _ = connection.offer(new ReplicaInput.ConnectionPaused(connection.number));
+            }
+        };
+        unfinished.onPause(
+                new PausedSessions(this, reading, connection.listener.front().limitLog())::onPause);
     }
 
     void congested(boolean congested) {

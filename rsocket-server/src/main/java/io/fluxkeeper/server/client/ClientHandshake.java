@@ -4,6 +4,7 @@ import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.link.KeepAlive;
 import io.fluxkeeper.link.LiveConnection;
 import io.fluxkeeper.server.front.Admission;
+import io.fluxkeeper.server.front.PartialFrameBudget;
 import io.fluxkeeper.server.tls.PortTls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -20,7 +21,6 @@ import io.rsocket.metadata.WellKnownMimeType;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,13 +88,13 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
      * Starts the RSocket server on this connection.
      *
      * @param framingBytes the size of the transport's prefix before each frame
-     * @param readingPaused whether the connection waits for memory for a frame
+     * @param unfinished pauses reading while a frame waits for memory
      */
     Mono<Void> serve(
             DuplexConnection transport,
             reactor.netty.Connection netty,
             int framingBytes,
-            BooleanSupplier readingPaused) {
+            PartialFrameBudget.FrameAccount unfinished) {
         UnsentBytes unsent = new UnsentBytes(
                 channel, framingBytes, services.limits(), services.front().unread(), this);
         netty.addHandlerLast("fluxkeeper.unsent", unsent);
@@ -103,10 +103,11 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
                 LiveConnection.accepted(gate, channel, services.limits()::keepAlive, new LiveConnection.Listener() {
                     @Override
                     public boolean isReadingPaused() {
-                        return readingPaused.getAsBoolean();
+                        return unfinished.isWaiting();
                     }
                 });
-        return RSocketServer.create((setup, requester) -> accept(setup, monitored.requested(), gate, unsent))
+        return RSocketServer.create(
+                        (setup, requester) -> accept(setup, monitored.requested(), gate, unsent, unfinished))
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
                 // RSocket requires this limit to be at least the maximum frame size, which large responses need.
                 // Requests never reach it, because FrameGate enforces a much lower limit and rejects fragments.
@@ -119,7 +120,11 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
     }
 
     private Mono<RSocket> accept(
-            ConnectionSetupPayload setup, KeepAlive keepAlive, FrameGate gate, UnsentBytes unsent) {
+            ConnectionSetupPayload setup,
+            KeepAlive keepAlive,
+            FrameGate gate,
+            UnsentBytes unsent,
+            PartialFrameBudget.FrameAccount unfinished) {
         endHandshake();
         ApiCodec.Format format = ApiCodec.Format.ofMimeType(setup.dataMimeType());
         String problem = validate(setup, keepAlive, format);
@@ -136,6 +141,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         boolean composite = COMPOSITE.equalsIgnoreCase(setup.metadataMimeType());
         ClientConnection accepted = new ClientConnection(
                 new ConnectionServices(services, channel, gate, unsent, ApiCodec.of(format), ticket), composite);
+        accepted.renewSessionsWhileWaiting(unfinished);
         connection = accepted;
         services.port().add(accepted);
         if (!channel.isActive()) { // the channel closed before this connection was registered, so clean up again

@@ -16,7 +16,6 @@ import io.rsocket.transport.netty.TcpDuplexConnection;
 import io.rsocket.transport.netty.WebsocketDuplexConnection;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -120,7 +119,8 @@ public final class ClientListener {
      */
     public Mono<Void> accept(Channel channel, DuplexConnection frames) {
         begin(channel);
-        return serve(frames, Connection.from(channel), 0, () -> false);
+        Connection connection = Connection.from(channel);
+        return serve(frames, connection, 0, unfinished(connection, frames));
     }
 
     private Mono<DisposableServer> tcpServer(InetSocketAddress address) {
@@ -132,7 +132,7 @@ public final class ClientListener {
                     DuplexConnection transport = new TcpDuplexConnection("server", connection);
                     PartialFrameBudget.FrameAccount unfinished = unfinished(connection, transport);
                     connection.addHandlerLast(new FrameDecoder(unfinished));
-                    serve(transport, connection, TCP_FRAMING_BYTES, unfinished::isWaiting)
+                    serve(transport, connection, TCP_FRAMING_BYTES, unfinished)
                             .then(Mono.<Void>never())
                             .subscribe(connection.disposeSubscriber());
                 })
@@ -177,7 +177,7 @@ public final class ClientListener {
         MessageDecoder messages =
                 new MessageDecoder(unfinished, services.limits().requestBytesMax());
         connection.channel().pipeline().replace(WebSocketFrameDecoder.class, "fluxkeeper.messages", messages);
-        return serve(transport, connection, 0, unfinished::isWaiting);
+        return serve(transport, connection, 0, unfinished);
     }
 
     private static <T extends ServerTransport<T, ?>> T withBufferLimits(T server) {
@@ -194,14 +194,17 @@ public final class ClientListener {
     }
 
     private static Mono<Void> serve(
-            DuplexConnection transport, Connection connection, int framingBytes, BooleanSupplier readingPaused) {
+            DuplexConnection transport,
+            Connection connection,
+            int framingBytes,
+            PartialFrameBudget.FrameAccount unfinished) {
         ClientHandshake handshake = ClientHandshake.of(connection.channel());
         // ClientHandshake has already rejected and closed this channel.
         if (handshake == null) {
             transport.dispose();
             return Mono.empty();
         }
-        return handshake.serve(transport, connection, framingBytes, readingPaused);
+        return handshake.serve(transport, connection, framingBytes, unfinished);
     }
 
     /** The running listeners. */

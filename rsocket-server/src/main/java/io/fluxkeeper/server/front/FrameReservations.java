@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Grants memory for whole frames, and queues the frames for which there is none. Thread-safe.
  *
- * <p>The oldest and the newest waiting frames share the main pool: the oldest so that every wait ends, and the newest
- * so that a backlog of stalled senders does not delay every later client. The side that holds less memory is next.
- * Taking turns frame by frame would let the stalled senders, which keep their memory longest, fill the pool.
+ * <p>Frames wait in the order of their rank, and then of their age. The first and the last share the main pool: the
+ * first so that its wait ends, and the last so that a backlog of stalled senders does not delay every later client. The
+ * side that holds less memory is next. Taking turns frame by frame would let the stalled senders, which keep their
+ * memory longest, fill the pool.
  *
  * <p>A spare pool serves the smallest waiting frames. Each must leave as much of it free as it takes, so that slow
  * senders cannot hold up smaller frames.
@@ -20,18 +21,19 @@ final class FrameReservations {
     private final long mainMax;
     private final long spareMax;
 
-    private final TreeSet<Reservation> waitingByAge = new TreeSet<>(OLDEST_FIRST);
+    private final TreeSet<Reservation> waitingInOrder = new TreeSet<>(
+            Comparator.<Reservation>comparingLong(waiter -> waiter.rank).thenComparing(OLDEST_FIRST));
     private final TreeSet<Reservation> waitingBySize = new TreeSet<>(
             Comparator.<Reservation>comparingLong(waiter -> waiter.bytes).thenComparing(OLDEST_FIRST.reversed()));
 
-    private final Share oldest = new Share();
-    private final Share newest = new Share();
+    private final Share first = new Share();
+    private final Share last = new Share();
     private final Share smallest = new Share();
 
     private volatile long granted;
 
     /** The side that gets the next frame if both hold the same amount. */
-    private Share nextIfEqual = oldest;
+    private Share nextIfEqual = first;
 
     FrameReservations(long mainMax, long spareMax) {
         this.mainMax = mainMax;
@@ -43,17 +45,18 @@ final class FrameReservations {
     }
 
     synchronized boolean hasWaiters() {
-        return !waitingByAge.isEmpty();
+        return !waitingInOrder.isEmpty();
     }
 
     /**
      * Asks for memory. A frame that is larger than the main pool gets all of that pool.
      *
+     * @param rank the lowest is first in the queue
      * @param onGranted runs on any thread, and must not block
      */
-    synchronized Reservation request(long frame, long bytes, Runnable onGranted) {
-        Reservation reservation = new Reservation(frame, Math.min(bytes, mainMax), onGranted);
-        waitingByAge.add(reservation);
+    synchronized Reservation request(long rank, long frame, long bytes, Runnable onGranted) {
+        Reservation reservation = new Reservation(rank, frame, Math.min(bytes, mainMax), onGranted);
+        waitingInOrder.add(reservation);
         waitingBySize.add(reservation);
         grantWhatFits();
         return reservation;
@@ -72,11 +75,11 @@ final class FrameReservations {
     }
 
     private void grantWhatFits() {
-        while (!waitingByAge.isEmpty()) {
-            Share side = oldest.bytes == newest.bytes ? nextIfEqual : oldest.bytes < newest.bytes ? oldest : newest;
-            Reservation next = side.equals(oldest) ? waitingByAge.first() : waitingByAge.last();
-            if (oldest.bytes + newest.bytes + next.bytes <= mainMax) {
-                nextIfEqual = side.equals(oldest) ? newest : oldest;
+        while (!waitingInOrder.isEmpty()) {
+            Share side = first.bytes == last.bytes ? nextIfEqual : first.bytes < last.bytes ? first : last;
+            Reservation next = side.equals(first) ? waitingInOrder.first() : waitingInOrder.last();
+            if (first.bytes + last.bytes + next.bytes <= mainMax) {
+                nextIfEqual = side.equals(first) ? last : first;
                 grant(next, side);
             } else if (smallest.bytes + 2 * waitingBySize.first().bytes <= spareMax) {
                 grant(waitingBySize.first(), smallest);
@@ -95,7 +98,7 @@ final class FrameReservations {
     }
 
     private void dequeue(Reservation reservation) {
-        waitingByAge.remove(reservation);
+        waitingInOrder.remove(reservation);
         waitingBySize.remove(reservation);
     }
 
@@ -105,6 +108,7 @@ final class FrameReservations {
     }
 
     static final class Reservation {
+        private final long rank;
         private final long frame;
         private final long bytes;
         private final Runnable onGranted;
@@ -112,7 +116,8 @@ final class FrameReservations {
         /** Null while the frame waits. */
         private volatile @Nullable Share share;
 
-        private Reservation(long frame, long bytes, Runnable onGranted) {
+        private Reservation(long rank, long frame, long bytes, Runnable onGranted) {
+            this.rank = rank;
             this.frame = frame;
             this.bytes = bytes;
             this.onGranted = onGranted;

@@ -13,16 +13,19 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory used by the partly received frames of all connections. Used by all event loops.
  *
- * <p>Frames are read freely into the first quarter of the budget, so a length that is merely announced costs nothing.
- * Beyond that, memory is scarce: a large frame is read on only when its whole length is reserved in the second quarter,
- * or in a spare sixteenth. A reserved frame needs no more memory to complete, so waiting cannot deadlock. While frames
- * wait, senders that stall are closed. The rest holds small frames and the first bytes of the waiting ones. If that
- * overflows too, the connection with the oldest unreserved frame is closed.
+ * <p>Frames are charged as their bytes arrive, so a length that is merely announced costs nothing. Beyond a share of the
+ * budget, memory is scarce: a large frame is read on only when its whole length is reserved. A reserved frame needs no
+ * more memory to complete, so waiting cannot deadlock.
+ *
+ * <p><b>A slow frame never holds memory that a fast one needs.</b> A frame that keeps the peer waiting is demoted: it
+ * gives up its reservation, and its bytes no longer make memory scarce for the fast frames. Slow frames wait only for
+ * each other, and their connections are the first to be closed if the budget overflows.
  */
 public final class PartialFrameBudget {
     /** A frame of at most this size never waits. */
@@ -32,10 +35,13 @@ public final class PartialFrameBudget {
     private static final int SCARCE_READ_BYTES = 2 << 10;
 
     /** How often a large frame's progress is sampled. Counting samples keeps a pause of this process from counting. */
-    static final long SAMPLE_MILLIS = 250;
+    private static final long SAMPLE_MILLIS = 100;
 
-    /** A sender has stalled if it takes this many samples for one of its frame's {@link #PROGRESS_STEPS}. */
-    static final int STALL_SAMPLES = 8;
+    /** A frame is slow if it takes this many samples for one of its {@link #PROGRESS_STEPS}. */
+    private static final int SLOW_SAMPLES = 3;
+
+    /** A sender that takes this many samples for one step has stalled, and is closed if slow frames wait. */
+    private static final int STALL_SAMPLES = 20;
 
     /** Progress is measured in fractions of the frame, so that a trickle cannot hold a reservation for long. */
     private static final int PROGRESS_STEPS = 8;
@@ -53,11 +59,12 @@ public final class PartialFrameBudget {
     }
 
     private final long max;
-    private final FrameReservations reservations;
+    private final Lane fast;
+    private final Lane slow;
     private final LimitLog log = new LimitLog();
 
-    /** The buffered bytes that no reservation covers. */
-    private final AtomicLong unreserved = new AtomicLong();
+    /** The memory of connections that other event loops are about to close. */
+    private final AtomicLong evicting = new AtomicLong();
 
     private final AtomicLong lastFrameNumber = new AtomicLong();
 
@@ -66,26 +73,51 @@ public final class PartialFrameBudget {
 
     public PartialFrameBudget(long max) {
         this.max = max;
-        this.reservations = new FrameReservations(Math.max(1, max / 4), max / 16);
+        long quarter = Math.max(1, max / 4);
+        this.fast = new Lane(max / 8 * 3, new FrameReservations(quarter, max / 16));
+        this.slow = new Lane(quarter, new FrameReservations(quarter, 0));
     }
 
     /** The total bytes buffered or reserved for the incomplete frames of all connections. */
     public long counted() {
-        return unreserved.get() + reservations.granted();
-    }
-
-    private boolean isScarceWith(long moreBytes) {
-        return unreserved.get() + moreBytes > max / 4;
+        return fast.counted() + slow.counted() - evicting.get();
     }
 
     private void evictUntilWithinLimit() {
+        evictOldest(account -> account.isSlow() && account.held > 0);
+        evictOldest(account -> account.isSlow() || account.held > 0);
+    }
+
+    private void evictOldest(Predicate<FrameAccount> evictable) {
         Iterator<Map.Entry<Long, FrameAccount>> oldestFirst =
                 unfinished.entrySet().iterator();
         while (counted() > max && oldestFirst.hasNext()) {
             Map.Entry<Long, FrameAccount> oldest = oldestFirst.next();
-            if (oldest.getValue().held > 0 && unfinished.remove(oldest.getKey()) != null) {
+            if (evictable.test(oldest.getValue()) && unfinished.remove(oldest.getKey()) != null) {
                 oldest.getValue().requestEviction(oldest.getKey());
             }
+        }
+    }
+
+    /** The memory of either the fast or the slow frames. */
+    private static final class Lane {
+        /** The buffered bytes that no reservation covers. */
+        final AtomicLong unreserved = new AtomicLong();
+
+        final FrameReservations reservations;
+        private final long unreservedMax;
+
+        Lane(long unreservedMax, FrameReservations reservations) {
+            this.unreservedMax = unreservedMax;
+            this.reservations = reservations;
+        }
+
+        boolean isScarceWith(long moreBytes) {
+            return unreserved.get() + moreBytes > unreservedMax;
+        }
+
+        long counted() {
+            return unreserved.get() + reservations.granted();
         }
     }
 
@@ -98,7 +130,13 @@ public final class PartialFrameBudget {
         private final Consumer<String> close;
         private Input input;
 
-        /** This connection's part of {@link #unreserved}. Also read by other loops that need to free memory. */
+        private Runnable onPause = () -> {};
+
+        // These three are also read by other loops that need to free memory.
+        private volatile Lane lane = fast;
+        private volatile FrameReservations.@Nullable Reservation reservation;
+
+        /** This connection's part of {@link Lane#unreserved}. */
         private volatile long held;
 
         private long bufferBytes;
@@ -108,11 +146,17 @@ public final class PartialFrameBudget {
         /** The sequence number of the incomplete frame, or 0 if there is none. */
         private long frame;
 
-        private FrameReservations.@Nullable Reservation reservation;
         private boolean paused;
         private boolean sampling;
         private int receivedAtLastProgress;
         private int samplesWithoutProgress;
+
+        /** The samples at which the peer was waiting for the frame's bytes. */
+        private int samplesRead;
+
+        /** Whether the frame has had its second chance: one pause, such as a garbage collection, proves nothing. */
+        private boolean forgiven;
+
         private boolean closed;
 
         /**
@@ -134,6 +178,11 @@ public final class PartialFrameBudget {
             input = own;
         }
 
+        /** Sets the action that runs when reading is paused for lack of memory. */
+        public void onPause(Runnable action) {
+            onPause = action;
+        }
+
         /**
          * Moves the buffer's content to a smaller one if memory is scarce, because the start of a frame may lie in the
          * large buffer of the previous frame.
@@ -143,7 +192,7 @@ public final class PartialFrameBudget {
         public @Nullable ByteBuf compact(ByteBuf buffer) {
             int bytes = buffer.readableBytes();
             boolean wasteful = bytes > 0 && buffer.capacity() > 2L * bytes + SCARCE_READ_BYTES;
-            return wasteful && grantedBytes() == 0 && isScarceWith(buffer.capacity() - held)
+            return wasteful && grantedBytes() == 0 && lane.isScarceWith(buffer.capacity() - held)
                     ? channel.alloc().buffer(bytes).writeBytes(buffer)
                     : null;
         }
@@ -159,6 +208,11 @@ public final class PartialFrameBudget {
             if (buffer == 0 && bufferBytes == 0) {
                 return;
             }
+            if (received > receivedBytes && !forgiven && isSlow()) {
+                forgiven = true;
+                samplesWithoutProgress = 0;
+                moveTo(fast);
+            }
             bufferBytes = buffer;
             frameBytes = length;
             receivedBytes = received;
@@ -170,9 +224,10 @@ public final class PartialFrameBudget {
             }
             if (isLarge()) {
                 sampleLater();
-                if (reservation == null && received < length && isScarceWith(buffer - held)) {
+                if (reservation == null && received < length && lane.isScarceWith(buffer - held)) {
                     int capacity = channel.alloc().calculateNewCapacity(length + SCARCE_READ_BYTES, Integer.MAX_VALUE);
-                    reservation = reservations.request(frame, capacity, this::onGranted);
+                    long samplesLeft = isSlow() ? (long) samplesRead * (length - received) / received : 0;
+                    reservation = lane.reservations.request(samplesLeft, frame, capacity, this::onGranted);
                 }
             }
             settle();
@@ -182,15 +237,28 @@ public final class PartialFrameBudget {
             return frame != 0 && frameBytes > SMALL_FRAME_BYTES && !closed;
         }
 
+        private boolean isSlow() {
+            return lane.equals(slow);
+        }
+
+        /** Gives up the reservation, and charges the frame's bytes to the other lane. */
+        private void moveTo(Lane other) {
+            releaseReservation();
+            lane.unreserved.addAndGet(-held);
+            other.unreserved.addAndGet(held);
+            lane = other;
+        }
+
         private long grantedBytes() {
-            return reservation == null ? 0 : reservation.grantedBytes();
+            FrameReservations.Reservation requested = reservation;
+            return requested == null ? 0 : requested.grantedBytes();
         }
 
         private int readBytesMax() {
             if (grantedBytes() > 0) {
                 return Math.max(SCARCE_READ_BYTES, frameBytes - receivedBytes);
             }
-            return isScarceWith(0) ? SCARCE_READ_BYTES : Integer.MAX_VALUE;
+            return lane.isScarceWith(0) ? SCARCE_READ_BYTES : Integer.MAX_VALUE;
         }
 
         /** Charges the bytes that the reservation does not cover, and pauses reading as long as it is pending. */
@@ -198,7 +266,7 @@ public final class PartialFrameBudget {
             long granted = grantedBytes();
             long now = Math.max(0, bufferBytes - granted);
             if (now != held) {
-                unreserved.addAndGet(now - held);
+                lane.unreserved.addAndGet(now - held);
                 held = now;
             }
             setPaused(reservation != null && granted == 0);
@@ -211,6 +279,9 @@ public final class PartialFrameBudget {
             if (wanted || paused) {
                 paused = wanted;
                 input.setPaused(wanted);
+                if (wanted) {
+                    onPause.run();
+                }
             }
         }
 
@@ -237,15 +308,23 @@ public final class PartialFrameBudget {
             }
             sampleLater();
             if (paused) {
-                if (grantedBytes() == 0 && !isScarceWith(0)) {
+                if (grantedBytes() == 0 && !lane.isScarceWith(0)) {
                     releaseReservation();
                 }
-            } else if (receivedBytes - receivedAtLastProgress >= frameBytes / PROGRESS_STEPS) {
+            } else if (!input.isHeldByPeer()) {
+                checkProgress();
+            }
+        }
+
+        private void checkProgress() {
+            samplesRead++;
+            if (receivedBytes - receivedAtLastProgress >= frameBytes / PROGRESS_STEPS) {
                 receivedAtLastProgress = receivedBytes;
                 samplesWithoutProgress = 0;
-            } else if (!input.isHeldByPeer()
-                    && ++samplesWithoutProgress >= STALL_SAMPLES
-                    && reservations.hasWaiters()) {
+            } else if (++samplesWithoutProgress >= SLOW_SAMPLES && !isSlow()) {
+                moveTo(slow);
+                settle();
+            } else if (samplesWithoutProgress >= STALL_SAMPLES && slow.reservations.hasWaiters()) {
                 evict(
                         frame,
                         "the client has stalled in a large frame while others wait for memory for incomplete frames");
@@ -254,7 +333,7 @@ public final class PartialFrameBudget {
 
         private void releaseReservation() {
             if (reservation != null) {
-                reservations.release(reservation);
+                lane.reservations.release(reservation);
                 reservation = null;
                 setPaused(false);
             }
@@ -267,7 +346,12 @@ public final class PartialFrameBudget {
                 frame = 0;
                 receivedAtLastProgress = 0;
                 samplesWithoutProgress = 0;
+                samplesRead = 0;
+                forgiven = false;
                 releaseReservation();
+                if (isSlow()) {
+                    moveTo(fast);
+                }
             }
         }
 
@@ -296,17 +380,18 @@ public final class PartialFrameBudget {
 
         /** Evicts this connection to free memory. May be called from another connection's event loop. */
         private void requestEviction(long frameNumber) {
-            String why = "this peer is out of memory for incomplete frames, and this connection's frame is the oldest";
+            String why = "this peer is out of memory for incomplete frames, and this connection's frame is the oldest"
+                    + (isSlow() ? " of the slow ones" : "");
             if (channel.eventLoop().inEventLoop()) {
                 evict(frameNumber, why);
                 return;
             }
-            long leaving = held;
+            long leaving = held + grantedBytes();
             // Count the memory as freed now, so that no other connection is evicted while this task is queued.
-            unreserved.addAndGet(-leaving);
+            evicting.addAndGet(leaving);
             channel.eventLoop().execute(() -> {
                 evict(frameNumber, why);
-                unreserved.addAndGet(leaving);
+                evicting.addAndGet(-leaving);
             });
         }
 

@@ -44,6 +44,7 @@ final class FrameReader extends ByteToMessageDecoder implements PartialFrameBudg
     private final PartialFrameBudget.FrameAccount unfinished;
     private final SocketReads socket = new SocketReads();
     private @Nullable ChannelHandlerContext context;
+    private Runnable onPause = () -> {};
     private boolean firstFrameRead;
     private boolean reading;
 
@@ -114,6 +115,23 @@ final class FrameReader extends ByteToMessageDecoder implements PartialFrameBudg
         if (ctx != null) {
             socket.setAutoRead(ctx.channel(), inputWanted && !paused);
         }
+        if (paused || !inputWanted) {
+            onPause.run();
+        }
+    }
+
+    /** Sets the action that runs when reading is paused, for any reason. */
+    void onPause(Runnable action) {
+        onPause = action;
+    }
+
+    boolean isPaused() {
+        return unfinished.isWaiting() || !inputWanted;
+    }
+
+    /** Whether reading is paused for a reason that the client cannot help. */
+    boolean isPausedByPeer() {
+        return unfinished.isWaiting() || isHeldByPeer();
     }
 
     @Override

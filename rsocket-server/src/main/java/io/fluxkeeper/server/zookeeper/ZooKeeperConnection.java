@@ -13,6 +13,7 @@ import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
 import io.fluxkeeper.server.front.OutputMeter;
+import io.fluxkeeper.server.front.PausedSessions;
 import io.fluxkeeper.server.front.ReplicaInputQueue;
 import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.RequestCost;
@@ -123,6 +124,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
      */
     private @Nullable ProvisionalSession provisional;
 
+    /** Null until the connection has a session. */
+    private @Nullable SubstitutePings pings;
+
     // Written by the event loop, and read by threads that list the connections.
     private volatile int unanswered;
     private volatile ServerReply.@Nullable SessionOpened session;
@@ -230,6 +234,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             earlierTraffic.clear();
         }
         traffic.clear();
+    }
+
+    boolean isClosing() {
+        return closing;
     }
 
     int unanswered() {
@@ -566,6 +574,13 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     // ---- output
 
     void answered(PendingZooKeeperRequest pending, ServerReply reply, Zxid applied) {
+        if (pings != null && pings.answered(pending)) {
+            // After a refusal, the replica closes the connection.
+            if (!closing && !(reply instanceof ServerReply.Refused)) {
+                out.answer(writer.answer(pending, reply, applied), reply);
+            }
+            return;
+        }
         setUnanswered(unanswered - 1);
         budget.release(pending.cost(), false);
         awaitsCapacity = false; // this response freed memory, so the next request may fit now
@@ -628,6 +643,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (reply instanceof ServerReply.SessionOpened opened) {
             connected = true;
             session = opened;
+            pings = new SubstitutePings(this, lane, opened);
+            frames.onPause(new PausedSessions(this, pings, services.front().limitLog())::onPause);
             out.answer(writer.connected(opened, withReadOnly, isReadOnly()), reply);
         } else if (reply instanceof ServerReply.Refused refused && refused.code() != ErrorCode.SESSION_EXPIRED) {
             services.warn("disconnected a ZooKeeper client so that it retries. Its connect request failed: "

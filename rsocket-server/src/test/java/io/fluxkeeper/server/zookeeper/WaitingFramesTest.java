@@ -9,9 +9,12 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests, in virtual time, how large frames wait for memory. */
 class WaitingFramesTest {
@@ -32,6 +35,7 @@ class WaitingFramesTest {
         boolean unreadResponses;
         int readsPerTick = Integer.MAX_VALUE;
         int readsLeft;
+        int burstReads;
 
         Sender(int length, int sent) {
             channel.freezeTime();
@@ -42,7 +46,8 @@ class WaitingFramesTest {
 
         boolean read() {
             channel.runPendingTasks();
-            boolean reads = unsent.isReadable() && channel.config().isAutoRead() && readsLeft-- > 0;
+            boolean reads =
+                    unsent.isReadable() && channel.config().isAutoRead() && (burstReads-- > 0 || readsLeft-- > 0);
             if (reads) {
                 channel.writeInbound(unsent.readBytes(Math.min(READ, unsent.readableBytes())));
             }
@@ -71,9 +76,14 @@ class WaitingFramesTest {
         return Stream.generate(() -> new Sender(FRAME, sent)).limit(count).toList();
     }
 
-    /** Lets the senders take turns, in ticks of a quarter of a second. */
+    /** Lets the senders take turns, in ticks of a tenth of a second. */
     private void run(int seconds) {
-        for (int tick = 0; tick < 4 * seconds; tick++) {
+        run(10 * seconds, () -> {});
+    }
+
+    private void run(int ticks, Runnable beforeEachTick) {
+        for (int tick = 0; tick < ticks; tick++) {
+            beforeEachTick.run();
             senders.forEach(sender -> sender.readsLeft = sender.readsPerTick);
             for (boolean busy = true; busy; ) {
                 busy = false;
@@ -82,7 +92,7 @@ class WaitingFramesTest {
                 }
                 assertThat(budget.counted()).isLessThanOrEqualTo(BUDGET);
             }
-            senders.forEach(sender -> sender.channel.advanceTimeBy(250, TimeUnit.MILLISECONDS));
+            senders.forEach(sender -> sender.channel.advanceTimeBy(100, TimeUnit.MILLISECONDS));
         }
     }
 
@@ -119,7 +129,7 @@ class WaitingFramesTest {
         assertThat(small.isDelivered()).isTrue();
         run(3);
         assertThat(large.isDelivered()).isTrue();
-        assertThat(stalled).anyMatch(sender -> sender.closed.contains("stalled"));
+        assertThat(stalled).anyMatch(sender -> sender.closed.contains("oldest of the slow ones"));
     }
 
     @Test
@@ -134,7 +144,7 @@ class WaitingFramesTest {
     @Test
     void smallerFramesDoNotWaitForSlowSendersOfLargerOnes() {
         List<Sender> slow = senders(12, FRAME);
-        slow.forEach(sender -> sender.readsPerTick = 5);
+        slow.forEach(sender -> sender.readsPerTick = 2);
         run(4);
         List<Sender> writers =
                 Stream.generate(() -> new Sender(20_000, 20_000)).limit(30).toList();
@@ -167,6 +177,55 @@ class WaitingFramesTest {
 
         writers.forEach(writer -> writer.unreadResponses = true);
         run(3);
-        assertThat(writers).anyMatch(writer -> writer.closed.contains("stalled"));
+        assertThat(writers).anyMatch(writer -> writer.closed.contains("oldest of the slow ones"));
+    }
+
+    /** Starts a sender of a whole frame, which sends its first bytes at once and the rest at this pace. */
+    private Sender slowSender(int burstBytes, int readsPerTick) {
+        Sender sender = new Sender(FRAME, FRAME);
+        sender.readsPerTick = readsPerTick;
+        sender.burstReads = burstBytes / READ;
+        return sender;
+    }
+
+    @ParameterizedTest(name = "{0} senders a second with bursts of {1} bytes, then {2} reads per tick")
+    @CsvSource({"10, 0, 4", "40, 0, 4", "100, 0, 1", "10, 100000, 4", "10, 100000, 0", "10, 0, 8"})
+    void slowSendersThatKeepArrivingDoNotDelayAFastOne(int perSecond, int burstBytes, int readsPerTick) {
+        Runnable arrivals = () -> {
+            senders.removeIf(sender -> !sender.closed.isEmpty() && !sender.channel.finishAndReleaseAll());
+            IntStream.range(0, perSecond / 10).forEach(each -> slowSender(burstBytes, readsPerTick));
+        };
+        for (int round = 0; round < 5; round++) {
+            run(20, arrivals);
+            Sender fast = new Sender(FRAME, FRAME);
+            run(8, arrivals);
+
+            assertThat(fast.isDelivered()).as("round %d", round).isTrue();
+        }
+    }
+
+    @Test
+    void aFastSenderThatPausesOnceDoesNotQueueBehindSlowOnes() {
+        IntStream.range(0, 20).forEach(each -> slowSender(0, 4));
+        run(2);
+        Sender fast = new Sender(FRAME, 20_000);
+        run(1);
+
+        fast.unsent.writeZero(FRAME - 20_000);
+        run(1, () -> {});
+
+        assertThat(fast.isDelivered()).isTrue();
+    }
+
+    @Test
+    void slowSendersWaitForEachOtherAndOneThatStallsGivesWay() {
+        List<Sender> slow =
+                IntStream.range(0, 20).mapToObj(each -> slowSender(0, 4)).toList();
+        Sender trickle = slowSender(0, 1);
+
+        run(80);
+
+        assertThat(slow).allMatch(Sender::isDelivered);
+        assertThat(trickle.closed).contains("stalled");
     }
 }

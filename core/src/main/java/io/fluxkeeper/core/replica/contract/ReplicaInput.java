@@ -55,6 +55,8 @@ public sealed interface ReplicaInput {
 
         void onConnectionCongested(ConnectionCongested input);
 
+        void onConnectionPaused(ConnectionPaused input);
+
         void onItemsSent(ItemsSent input);
 
         void onResponsesSent(ResponsesSent input);
@@ -215,6 +217,14 @@ public sealed interface ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onConnectionCongested(this);
+        }
+    }
+
+    /** The host is not reading the connection, and so cannot see its heartbeats. Renews the connection's sessions once. */
+    record ConnectionPaused(long connection) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onConnectionPaused(this);
         }
     }
 

@@ -21,6 +21,7 @@ import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,13 @@ public final class SessionProcessor implements ReplicaProcessor {
             expiry.touch(attachment.session, context.tick);
         } else {
             attachments.touch(attachment, context.tick);
+        }
+    }
+
+    /** Marks all sessions of a connection as active. */
+    public void touchAll(long connection) {
+        for (SessionId session : attachments.on(connection)) {
+            touch(Objects.requireNonNull(attachments.find(session)));
         }
     }
 

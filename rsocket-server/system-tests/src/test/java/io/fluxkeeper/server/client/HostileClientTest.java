@@ -416,7 +416,7 @@ class HostileClientTest {
                 assertThat(ask(neighbour, "znode.exists", large)).contains("zxid");
                 assertThat(gauge("unfinished.bytes")).isLessThan(UNFINISHED_BYTES_MAX + JUST_READ_BYTES_MAX);
             }
-            assertThat(clients.get(0).readToTheEnd()).endsWith("others wait for memory for incomplete frames");
+            assertThat(clients.get(0).readToTheEnd()).endsWith("frame is the oldest of the slow ones");
             // A frame that has to wait behind the stalled ones.
             assertThatThrownBy(() -> ask(neighbour, "znode.exists", "a".repeat(200_000)))
                     .hasMessageContaining("a request must have at most");

@@ -83,6 +83,11 @@ public final class RawZooKeeper implements AutoCloseable {
         framed.write(bytes.toByteArray());
     }
 
+    /** Sends any part of a frame. */
+    public void sendBytes(byte[] bytes) throws IOException {
+        socket.getOutputStream().write(bytes);
+    }
+
     void getData(int xid, String path) throws IOException {
         send(out -> {
             out.writeInt(xid);
@@ -148,7 +153,7 @@ public final class RawZooKeeper implements AutoCloseable {
     }
 
     /** Whether the connection is closed and no data remains. */
-    boolean isOver() throws IOException {
+    public boolean isOver() throws IOException {
         socket.setSoTimeout((int) PROMISED_CLOSE.toMillis());
         return in.read() < 0;
     }
