@@ -68,6 +68,8 @@ backup:
 
 # The name of a file in backup.claimName. While it is set, no peer runs, and a Job restores that file for peer 1.
 restore: ""
+# Whether no client of the old ensemble runs. Otherwise the restored peers first wait for the longest session timeout.
+restoreClientsStopped: false
 
 # For the Prometheus Operator. Other setups use the pods' prometheus.io annotations.
 podMonitor:

@@ -27,7 +27,7 @@ spec:
       containers:
         - name: restore
           {{- include "fluxkeeper.container" . | nindent 10 }}
-          command: [/etc/fluxkeeper/restore, {{ quote .Values.restore }}]
+          command: [/etc/fluxkeeper/restore, {{ quote .Values.restore }}{{ if .Values.restoreClientsStopped }}, "--clients-stopped"{{ end }}]
           env:
             {{- include "fluxkeeper.env" . | nindent 12 }}
           {{- include "fluxkeeper.extraEnv" . | nindent 10 }}

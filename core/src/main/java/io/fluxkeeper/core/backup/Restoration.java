@@ -8,6 +8,7 @@ import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.InitialState;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalBatch;
@@ -29,6 +30,7 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -72,6 +74,9 @@ public final class Restoration {
     /** An empty file that exists while a restore runs. Without it, a half-written directory would look like a new peer's. */
     private static final String UNFINISHED = "restore.unfinished";
 
+    /** An empty file that makes the restored peer {@linkplain #leaseWait wait out} the old ensemble's leases. */
+    public static final String WAIT = "restore.wait";
+
     private final FileSystemPort files;
     private final StateDirectory stores;
     private final Options options;
@@ -105,11 +110,12 @@ public final class Restoration {
      * Verifies the whole backup, and only then durably writes the directory. If writing fails, the directory must be
      * emptied before a retry.
      *
+     * @param clientsStopped whether the operator vouches that no client still holds a lease of the old ensemble
      * @return the metadata of the restored state
      * @throws DataDirectoryException if the directory is not empty
      * @throws DamagedBackupException if the backup cannot be used
      */
-    public StateMeta run(Source backup) throws IOException {
+    public StateMeta run(Source backup, boolean clientsStopped) throws IOException {
         requireEmpty();
         StateMachine state = markAndLoad(backup);
         requireEmpty(); // another restore may have run meanwhile
@@ -123,8 +129,32 @@ public final class Restoration {
                 state.lastTimeMillis(),
                 state.sessions(),
                 epoch -> EpochLeap.after(epoch, options.nowMillis - state.lastTimeMillis()));
+        if (!clientsStopped) {
+            files.create(WAIT).close();
+            files.syncDirectory();
+        }
         unmark();
         return meta;
+    }
+
+    /**
+     * Returns how long a starting peer must delay the bootstrap, so that the old ensemble's lock holders have stopped:
+     * the longest session timeout that the backup allows or contains. Each start waits anew, so no clock has to be
+     * trusted. Zero unless the peer has a restored backup and no ensemble yet.
+     */
+    public static Duration leaseWait(FileSystemPort files, PeerRecovery.Recovered peer) throws IOException {
+        if (!files.list().contains(WAIT)) {
+            return Duration.ZERO;
+        }
+        if (InitialState.of(peer.log()) == null) {
+            files.delete(WAIT);
+            return Duration.ZERO;
+        }
+        int millis = peer.state().settings().sessionTimeoutMillisMax();
+        for (StateMachine.SessionView session : peer.state().sessions()) {
+            millis = Math.max(millis, session.timeoutMillis());
+        }
+        return Duration.ofMillis(millis);
     }
 
     /** A rejected backup leaves the directory as it was. */

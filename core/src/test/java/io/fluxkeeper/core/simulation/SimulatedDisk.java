@@ -155,7 +155,7 @@ final class SimulatedDisk implements Disk {
     /** Restores a backup to this disk, which must be empty. */
     void restore(Restoration.Source backup, long nowMillis) {
         try {
-            new Restoration(files, states, new Restoration.Options(self, algorithm, nowMillis, 0)).run(backup);
+            new Restoration(files, states, new Restoration.Options(self, algorithm, nowMillis, 0)).run(backup, true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -92,6 +92,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -140,13 +141,20 @@ public final class PeerAssembly implements PeerComponents {
     private volatile @Nullable PeerRelay relay;
 
     private final boolean delaysBootstrap;
+    private final UnaryOperator<FrontServices> adjustFront;
 
     public PeerAssembly() {
-        this(true);
+        this(UnaryOperator.identity());
     }
 
-    private PeerAssembly(boolean delaysBootstrap) {
+    /** Lets a test replace the budgets that have no configuration key. */
+    public PeerAssembly(UnaryOperator<FrontServices> adjustFront) {
+        this(true, adjustFront);
+    }
+
+    private PeerAssembly(boolean delaysBootstrap, UnaryOperator<FrontServices> adjustFront) {
         this.delaysBootstrap = delaysBootstrap;
+        this.adjustFront = adjustFront;
     }
 
     /**
@@ -154,7 +162,7 @@ public final class PeerAssembly implements PeerComponents {
      * can know those ports, so there is no need to wait for one to connect.
      */
     public static PeerAssembly onFreshPorts() {
-        return new PeerAssembly(false);
+        return new PeerAssembly(false, UnaryOperator.identity());
     }
 
     @Override
@@ -167,10 +175,10 @@ public final class PeerAssembly implements PeerComponents {
 
     @Override
     public Opened open(ServerConfig config) throws IOException {
-        PeerRecovery.Recovered recovered = recover(config);
         NavigableMap<PeerId, String> addresses = new TreeMap<>();
         config.ensemble().forEach((id, address) -> addresses.put(id, address.toString()));
         Ensemble ensemble = new Ensemble(config.id(), config.ensemble().keySet(), addresses);
+        PeerRecovery.Recovered recovered = recover(config, ensemble);
         requirePeerPort(config, recovered);
         members = ensemble;
         hasMemberList = recovered.log().memory().hasMemberList();
@@ -270,7 +278,7 @@ public final class PeerAssembly implements PeerComponents {
                 | new SecureRandom().nextInt(1 << INCARNATION_RANDOM_BITS);
     }
 
-    private PeerRecovery.Recovered recover(ServerConfig config) throws IOException {
+    private PeerRecovery.Recovered recover(ServerConfig config, Ensemble ensemble) throws IOException {
         try {
             DiskFiles files = new DiskFiles(config.data());
             PeerRecovery.Options options = new PeerRecovery.Options(
@@ -292,6 +300,7 @@ public final class PeerAssembly implements PeerComponents {
                     config.id(),
                     config.consensus(),
                     recovered.log().acceptsLoss());
+            waitOutOldLeases(Restoration.leaseWait(all, recovered), config, ensemble);
             return recovered;
         } catch (DataDirectoryException refused) {
             throw new StartException(String.valueOf(refused.getMessage()), refused);
@@ -300,6 +309,19 @@ public final class PeerAssembly implements PeerComponents {
                     "the data directory " + directories(config) + " cannot be used: " + reason(refused) + " ("
                             + refused.getFile() + ")",
                     refused);
+        }
+    }
+
+    /** Delays only the bootstrap. The peer must link and report its backup, or empty peers would bootstrap without it. */
+    private static void waitOutOldLeases(Duration wait, ServerConfig config, Ensemble ensemble) {
+        if (wait.isPositive()) {
+            String why = "restored from a backup: waiting " + Math.ceilDiv(wait.toMillis(), 1_000)
+                    + " s after this start, the longest session timeout, so that the old ensemble's lock holders have"
+                    + " stopped. If all clients are stopped, skip the wait: restore with --clients-stopped, or delete "
+                    + config.data().resolve(Restoration.WAIT) + " and restart this peer";
+            LOG.warn("peer {}: {}", config.id(), why);
+            // The first tick may come at once.
+            ensemble.foreign().delayBootstrap(config.timing().ticksOf(wait) + 1, why);
         }
     }
 
@@ -481,7 +503,7 @@ public final class PeerAssembly implements PeerComponents {
         if (tooFewFiles != null) {
             LOG.warn("peer {}: {}", config.id(), tooFewFiles);
         }
-        FrontServices front = FrontServices.of(
+        FrontServices front = adjustFront.apply(FrontServices.of(
                 host.mailbox(),
                 new FrontPort(),
                 clientLimits(config),
@@ -489,7 +511,7 @@ public final class PeerAssembly implements PeerComponents {
                 Operators.of(config.data(), config.access().operators()),
                 config.access(),
                 tls,
-                host.requestObservers());
+                host.requestObservers()));
         WatchBudget watches = Objects.requireNonNull(watchBudget, "the replica must be opened first");
         front.admission().borrowFrom(watches);
         ClientListener listener = new ClientListener(

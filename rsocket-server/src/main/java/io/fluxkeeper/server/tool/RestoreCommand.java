@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code fluxkeeper server restore FILE}: restores a backup into the data directory of a stopped peer. */
@@ -37,6 +38,12 @@ public final class RestoreCommand extends Tool {
     @Parameters(index = "0", paramLabel = "FILE", description = "A backup, or the output of import-zookeeper.")
     private Path backup = Path.of("");
 
+    @Option(
+            names = "--clients-stopped",
+            description = "No client of the old ensemble still runs. Otherwise the restored peer first waits for the"
+                    + " longest session timeout, so that old lock holders have stopped.")
+    private boolean clientsStopped;
+
     @Mixin
     private Flags flags = new Flags();
 
@@ -46,7 +53,7 @@ public final class RestoreCommand extends Tool {
         ProcessLogging.selectFormat(text);
         ServerConfig config = ServerConfig.of(text);
         ProcessLogging.reload();
-        out.println("fluxkeeper: " + restore(config, backup));
+        out.println("fluxkeeper: " + restore(config, backup, clientsStopped));
     }
 
     /**
@@ -55,7 +62,7 @@ public final class RestoreCommand extends Tool {
      * @return the message for the operator
      * @throws StartException if the restore fails
      */
-    public static String restore(ServerConfig config, Path file) {
+    public static String restore(ServerConfig config, Path file, boolean clientsStopped) {
         Restoration.Options options = new Restoration.Options(
                 config.id(), config.consensus(), System.currentTimeMillis(), new SecureRandom().nextInt());
         try {
@@ -64,10 +71,13 @@ public final class RestoreCommand extends Tool {
                             SplitDirectories.of(files, config.journalDirectory()),
                             new MvStateStores(files, config.id()),
                             options)
-                    .run(new BackupFile(file));
+                    .run(new BackupFile(file), clientsStopped);
             return "restored the state at " + meta.applied() + " into " + config.data()
-                    + ". Once the old peers have been stopped for the longest session timeout, so that their lock holders have"
-                    + " given up, start peer " + config.id() + " with --consensus=" + config.consensus()
+                    + ". Once the old peers are stopped, start peer " + config.id() + " with --consensus="
+                    + config.consensus()
+                    + (clientsStopped
+                            ? ""
+                            : "; it serves after the longest session timeout, when old lock holders have stopped")
                     + (config.isAlone()
                             ? ""
                             : ". Then start the other peers; their data directories must be empty or restored"

@@ -137,7 +137,7 @@ class BackupTest {
         assertThatOutcomesAreShown(old.dataDirectory(), "refused: BAD_VERSION");
 
         Path data = directory.resolve("new");
-        assertThat(RestoreCommand.restore(config(consensus, data), file)).contains("restored the state at ");
+        assertThat(RestoreCommand.restore(config(consensus, data), file, true)).contains("restored the state at ");
         FluxkeeperServer restored = start(consensus, data);
         try {
             restored.ready().block(SOON);
@@ -156,7 +156,7 @@ class BackupTest {
             restored.stop().block(SOON);
         }
         assertThatOutcomesAreShown(data, "no znode changed"); // read from the stored state's change log
-        assertThatThrownBy(() -> RestoreCommand.restore(config(consensus, data), file))
+        assertThatThrownBy(() -> RestoreCommand.restore(config(consensus, data), file, true))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("is not empty");
     }
@@ -222,7 +222,7 @@ class BackupTest {
             old.stop().block(SOON);
         }
         Path data = directory.resolve("new");
-        RestoreCommand.restore(config("zab", data), file);
+        RestoreCommand.restore(config("zab", data), file, true);
         FluxkeeperServer restored = start("zab", data);
         try {
             restored.ready().block(SOON);
@@ -253,7 +253,7 @@ class BackupTest {
         byte[] whole = Files.readAllBytes(file);
         for (int cut : new int[] {0, 3, 17, whole.length / 2, whole.length - 1}) {
             Path part = Files.write(directory.resolve("cut"), java.util.Arrays.copyOf(whole, cut));
-            assertThatThrownBy(() -> RestoreCommand.restore(config("zab", directory.resolve("cut-" + cut)), part))
+            assertThatThrownBy(() -> RestoreCommand.restore(config("zab", directory.resolve("cut-" + cut)), part, true))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("the backup is");
         }
@@ -265,7 +265,7 @@ class BackupTest {
             flipped[at] ^= 4;
             Path wrong = Files.write(directory.resolve("flipped"), flipped);
             Path into = directory.resolve("flipped-" + at);
-            assertThatThrownBy(() -> RestoreCommand.restore(config("zab", into), wrong))
+            assertThatThrownBy(() -> RestoreCommand.restore(config("zab", into), wrong, true))
                     .as("byte %d of %d", at, whole.length)
                     .isInstanceOf(StartException.class);
         }
@@ -296,7 +296,7 @@ class BackupTest {
             ServerConfig first = ServerConfig.of(new ConfigText()
                     .set(ConfigKey.CLIENT, "127.0.0.1:0")
                     .set(ConfigKey.DATA, ensemble.dataDirectory(new PeerId(1)).toString()));
-            RestoreCommand.restore(first, file);
+            RestoreCommand.restore(first, file, true);
             for (PeerId peer : ensemble.peers()) {
                 ensemble.start(peer).block(SOON);
             }

@@ -158,7 +158,15 @@ final class LocalMachines implements AutoCloseable {
 
     /** Restores without {@code --ensemble}, as in etcd. */
     void restore(int machine, int id, Path backup) {
-        RestoreCommand.restore(ServerConfig.of(config(machine, id)), backup);
+        RestoreCommand.restore(ServerConfig.of(config(machine, id)), backup, true);
+    }
+
+    /** Restores as an operator does who passes no option, so the peer waits out the old leases. */
+    void restoreWhileClientsRun(int machine, int id, Path backup) throws Exception {
+        String data = data(machine).toString();
+        assertThat(Main.execute(
+                        "restore", backup.toString(), "--id", "" + id, "--consensus", consensus, "--data", data))
+                .isZero();
     }
 
     void awaitServing(int... machines) {

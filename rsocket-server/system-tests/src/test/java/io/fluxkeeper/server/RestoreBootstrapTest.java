@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.zookeeper.RawZooKeeper;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,6 +102,70 @@ class RestoreBootstrapTest {
                 assertThat(token.epoch()).isGreaterThan(before.epoch());
                 before = token;
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"zab, 1", "multi-paxos, 3"})
+    void aRestoredEnsembleWaitsOutTheOldLeasesAfterEachStart(String consensus, int restored) throws Exception {
+        Duration timeoutMax = Duration.ofSeconds(4);
+        try (LocalMachines machines = new LocalMachines(directory, consensus)) {
+            machines.start(1, 4);
+            machines.awaitServing(4);
+            machines.create(4, "/a");
+            machines.ask(4, client -> client.admin().changeSettings(Map.of("sessionTimeoutMillisMax", 4_000L)));
+            machines.restoreWhileClientsRun(restored, restored, machines.backUp(4, "backup"));
+            machines.stop(4);
+
+            machines.startAll(1, 2, 3);
+            machines.awaitRefusal(restored, "waiting 4 s after this start");
+            long restarted = System.nanoTime();
+            machines.start(restored, 1, 2, 3);
+            machines.awaitServing(2);
+
+            assertThat(Duration.ofNanos(System.nanoTime() - restarted)).isGreaterThan(timeoutMax);
+            assertThat(machines.names(2)).containsExactly("a");
+            machines.start(restored, 1, 2, 3);
+            assertThat(machines.data(restored).resolve("restore.wait")).doesNotExist();
+        }
+    }
+
+    @Test
+    void aWaitingPeerKeepsEmptyFoundersFromBootstrappingAndItsWaitCanBeSkipped() throws Exception {
+        try (LocalMachines machines = new LocalMachines(directory, "zab")) {
+            machines.restoreWhileClientsRun(3, 3, releasedBackup("c047637f", "zab"));
+            machines.start(3, 1, 2, 3);
+            machines.start(1, ConfigKey.FOUND, "1,2", 1, 2, 3);
+            machines.start(2, ConfigKey.FOUND, "1,2", 1, 2, 3);
+            machines.awaitRefusal(1, "peers [3] were restored from a backup, but --found names only");
+
+            machines.start(1, 1, 2, 3);
+            machines.start(2, 1, 2, 3);
+            machines.awaitRefusal(3, "waiting 60 s after this start");
+            Files.delete(machines.data(3).resolve("restore.wait"));
+            machines.start(3, 1, 2, 3);
+
+            assertThat(String.valueOf(machines.peer(3).status().note())).doesNotContain("waiting 60 s");
+            machines.awaitServing(1, 2, 3);
+            assertThat(machines.names(1)).containsExactly("released");
+        }
+    }
+
+    @Test
+    void theWaitCoversASessionFromBeforeTheLimitWasLowered() throws Exception {
+        try (LocalMachines machines = new LocalMachines(directory, "zab")) {
+            machines.start(1, 1);
+            machines.awaitServing(1);
+            try (RawZooKeeper holder = new RawZooKeeper(
+                    machines.peer(1).zooKeeperAddress().orElseThrow().toString())) {
+                holder.connect(35_000);
+                machines.ask(1, client -> client.admin().changeSettings(Map.of("sessionTimeoutMillisMax", 4_000L)));
+                machines.restoreWhileClientsRun(2, 1, machines.backUp(1, "backup"));
+            }
+
+            machines.startWithoutEnsemble(2, 1);
+
+            machines.awaitRefusal(2, "waiting 35 s after this start");
         }
     }
 

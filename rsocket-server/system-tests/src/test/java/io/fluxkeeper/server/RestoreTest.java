@@ -144,7 +144,12 @@ class RestoreTest {
 
     @Test
     void aSinglePeerNeedsNoneOfTheOldMembers() throws Exception {
-        assertThat(Main.execute("restore", backups.resolve("zab").toString(), "--data", directory.toString()))
+        assertThat(Main.execute(
+                        "restore",
+                        backups.resolve("zab").toString(),
+                        "--clients-stopped",
+                        "--data",
+                        directory.toString()))
                 .isZero();
         try (SinglePeerEnsemble peer = new SinglePeerEnsemble(directory, server -> server)) {
             assertThat(peer.client(client -> client)
@@ -201,12 +206,14 @@ class RestoreTest {
                 new Restoration(files, new MvStateStores(files, id), new Restoration.Options(id, Algorithm.ZAB, 0, 0));
         AtomicInteger passes = new AtomicInteger();
 
-        assertThatThrownBy(() -> restoration.run(chunks -> {
-                    if (passes.incrementAndGet() == 1) {
-                        restoration.run(backup);
-                    }
-                    return backup.read(chunks);
-                }))
+        assertThatThrownBy(() -> restoration.run(
+                        chunks -> {
+                            if (passes.incrementAndGet() == 1) {
+                                restoration.run(backup, true);
+                            }
+                            return backup.read(chunks);
+                        },
+                        true))
                 .hasMessageContaining("is not empty");
     }
 
@@ -220,12 +227,14 @@ class RestoreTest {
         AtomicInteger passes = new AtomicInteger();
         Restoration restoration =
                 new Restoration(files, new MvStateStores(files, id), new Restoration.Options(id, Algorithm.ZAB, 0, 0));
-        assertThatThrownBy(() -> restoration.run(chunks -> {
-                    if (passes.incrementAndGet() == interruptedPass) {
-                        throw new IllegalStateException("interrupted");
-                    }
-                    return new BackupReader(new ByteArrayInputStream(backup)).read(chunks);
-                }))
+        assertThatThrownBy(() -> restoration.run(
+                        chunks -> {
+                            if (passes.incrementAndGet() == interruptedPass) {
+                                throw new IllegalStateException("interrupted");
+                            }
+                            return new BackupReader(new ByteArrayInputStream(backup)).read(chunks);
+                        },
+                        true))
                 .hasMessage("interrupted");
 
         try (RestoredPeers peers = new RestoredPeers(directory, "zab")) {

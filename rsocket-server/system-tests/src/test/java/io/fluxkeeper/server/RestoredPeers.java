@@ -47,7 +47,7 @@ public final class RestoredPeers implements AutoCloseable {
     }
 
     public void restore(int id, Path backup) {
-        RestoreCommand.restore(ServerConfig.of(config(id)), backup);
+        RestoreCommand.restore(ServerConfig.of(config(id)), backup, true);
     }
 
     public FluxkeeperServer start(int id) {

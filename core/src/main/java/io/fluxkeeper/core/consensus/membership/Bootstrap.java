@@ -119,12 +119,12 @@ public final class Bootstrap {
      * @param newestPeerNote supplies a closing clause that names the connected peer with the newest data
      */
     public @Nullable String note(String reason, Quorum quorum, Supplier<String> newestPeerNote) {
-        if (membership == Membership.NONE && !ensemble.foreign().allowsBootstrap()) {
-            return ensemble.foreign().whyNoBootstrap();
-        }
         String conflict = membership == Membership.NONE ? backupConflict() : null;
         if (conflict != null) {
             return conflict;
+        }
+        if (membership == Membership.NONE && !ensemble.foreign().allowsBootstrap()) {
+            return ensemble.foreign().whyNoBootstrap();
         }
         String waiting = otherFounders.isEmpty() ? "" : waiting(quorum, newestPeerNote);
         String note = waiting + (waiting.isEmpty() || reason.isEmpty() ? "" : "; ") + reason;
@@ -148,6 +148,10 @@ public final class Bootstrap {
         if (!waited && !silent.isEmpty() && heard.keySet().containsAll(otherFounders)) {
             return "bootstrap starts after a timeout, unless one of these peers reports an existing ensemble: "
                     + joinIds(silent);
+        }
+        if (restored == null && foundersBackup() != null && heard.keySet().containsAll(otherFounders)) {
+            return "waiting for the peers that were restored from a backup: "
+                    + joinIds(backups().keySet()) + "; see their status";
         }
         return "bootstrap starts when peers " + joinIds(founders) + " are all up"
                 + missingFounders(heard::containsKey, "waiting for: ");

@@ -32,9 +32,19 @@ public final class ForeignContacts {
     private long now;
     private long bootstrapNotBefore;
 
+    private String whyDelayed = "";
+
     /** Gives the members of an existing ensemble this many ticks to connect before this peer bootstraps a new one. */
     public void delayBootstrap(int ticks) {
-        bootstrapNotBefore = now + ticks;
+        delayBootstrap(ticks, "waiting briefly for connections from an existing ensemble before starting a new one");
+    }
+
+    /** Keeps this peer from taking part in a bootstrap for this many ticks. The longest delay applies. */
+    public void delayBootstrap(int ticks, String why) {
+        if (now + ticks > bootstrapNotBefore) {
+            bootstrapNotBefore = now + ticks;
+            whyDelayed = why;
+        }
     }
 
     /**
@@ -75,7 +85,7 @@ public final class ForeignContacts {
         return isClaimed()
                 ? claim() + ", so this peer will not start a new ensemble. To rejoin, restart this peer with"
                         + " all members in --ensemble. To start a new ensemble, stop those peers first"
-                : "waiting briefly for connections from an existing ensemble before starting a new one";
+                : whyDelayed;
     }
 
     /**

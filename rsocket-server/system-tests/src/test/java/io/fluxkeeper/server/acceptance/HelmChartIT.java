@@ -52,7 +52,7 @@ class HelmChartIT extends Installation {
                 "replicas=1,zookeeper.enabled=false,networkPolicy.enabled=false",
                 "config=null,podAnnotations=null,jvmOptions=null,readinessProbe=null,extraEnv=null",
                 EVERYTHING,
-                EVERYTHING + ",restore=file"
+                EVERYTHING + ",restore=file,restoreClientsStopped=true"
             })
     void passesLintTheSchemasAndTheRestrictedPodSecurityStandard(String values) {
         cluster.run("helm lint --strict kubernetes/chart --set '" + values + "'");

@@ -86,7 +86,8 @@ class KubernetesProcedures extends Installation {
         assertThat(file).hasLineCount(1).isNotEqualTo(older);
         cluster.run(cli(1, "set /kept third"));
 
-        String restore = commands("Restore", 0);
+        String restore =
+                commands("Restore", 0).replace("--wait-for-jobs", "--wait-for-jobs --set restoreClientsStopped=true");
         assertThat(cluster.refusal(UPGRADE + "--set restore=" + file)).contains("only with helm install");
         cluster.run("FILE=" + file + "\n" + restore);
 

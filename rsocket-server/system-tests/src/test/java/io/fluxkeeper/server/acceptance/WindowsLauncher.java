@@ -40,7 +40,7 @@ class WindowsLauncher extends Installation {
             assertThat(second.code()).isOne();
             killWindowsProcesses();
         }
-        succeed("\"server\" restore saved --data restored");
+        succeed("\"server\" restore saved --clients-stopped --data restored");
 
         for (String data : List.of("server data", "restored")) {
             try (ChildProcess peer =

@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
@@ -173,7 +174,10 @@ class BackupUnderLoad {
             peer.kill();
             Files.move(peer.data(), directory.resolve("lost-" + peer.id));
         }
-        run("restore", ensemble.peer(1).flags());
+        run(
+                "restore",
+                Stream.concat(Stream.of("--clients-stopped"), ensemble.peer(1).flags().stream())
+                        .toList());
         ensemble.peers.forEach(ServerProcess::start);
         ensemble.awaitServing();
     }

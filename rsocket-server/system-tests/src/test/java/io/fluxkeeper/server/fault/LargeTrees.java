@@ -127,7 +127,7 @@ class LargeTrees {
         Algorithm algorithm = ProcessEnsemble.CONSENSUS.equals("zab") ? Algorithm.ZAB : Algorithm.MULTI_PAXOS;
         long now = System.currentTimeMillis();
         new Restoration(files, new MvStateStores(files, id), new Restoration.Options(id, algorithm, now, 1))
-                .run(new GeneratedBackup(ZNODES / ClickHouseZnodes.PER_TABLE, now));
+                .run(new GeneratedBackup(ZNODES / ClickHouseZnodes.PER_TABLE, now), true);
         Duration cpu = cpuTimeOf(ProcessHandle.current().pid()).minus(before);
         System.out.printf("the restore takes %,d ms of CPU time%n", cpu.toMillis());
         return cpu;

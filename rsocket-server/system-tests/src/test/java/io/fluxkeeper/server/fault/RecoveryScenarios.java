@@ -483,7 +483,8 @@ class RecoveryScenarios {
     }
 
     private void restore(String backup, int host, String... flags) throws Exception {
-        List<String> words = new ArrayList<>(List.of("restore", backup, "--id", Integer.toString(host)));
+        List<String> words =
+                new ArrayList<>(List.of("restore", backup, "--clients-stopped", "--id", Integer.toString(host)));
         words.addAll(List.of("--data", data(host).toString(), "--consensus", consensus));
         words.addAll(List.of(flags));
         run(0, ServerProcess.PROGRAM, words.toArray(String[]::new));

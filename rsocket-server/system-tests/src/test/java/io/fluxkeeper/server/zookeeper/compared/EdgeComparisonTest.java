@@ -49,7 +49,8 @@ class EdgeComparisonTest {
         Path data = directory.resolve("ours");
         assertThat(Main.execute("import-zookeeper", files.toString(), "--out", backup))
                 .isZero();
-        assertThat(Main.execute("restore", backup, "--client", "127.0.0.1:0", "--data", data.toString()))
+        assertThat(Main.execute(
+                        "restore", backup, "--clients-stopped", "--client", "127.0.0.1:0", "--data", data.toString()))
                 .isZero();
         ours = FluxkeeperServer.builder()
                 .dataDirectory(data)

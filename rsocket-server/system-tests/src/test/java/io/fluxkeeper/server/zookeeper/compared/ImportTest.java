@@ -317,7 +317,14 @@ class ImportTest {
         Path data = directory.resolve("new");
         assertThat(Main.execute("import-zookeeper", files.toString(), "--out", backup.toString()))
                 .isZero();
-        assertThat(Main.execute("restore", backup.toString(), "--client", "127.0.0.1:0", "--data", data.toString()))
+        assertThat(Main.execute(
+                        "restore",
+                        backup.toString(),
+                        "--clients-stopped",
+                        "--client",
+                        "127.0.0.1:0",
+                        "--data",
+                        data.toString()))
                 .isZero();
         FluxkeeperServer server = FluxkeeperServer.builder()
                 .set(ConfigKey.ZOOKEEPER_PORT, "0")

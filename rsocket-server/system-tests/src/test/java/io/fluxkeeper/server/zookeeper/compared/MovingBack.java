@@ -175,7 +175,8 @@ class MovingBack {
         stopServers();
         Path backup = directory.resolve("imported");
         System.out.print(importing(file(leader, "data"), "--logs", file(leader, "logs"), "--out", backup));
-        ChildProcess.Result restore = peer(1, "restore", backup).run(SOON);
+        ChildProcess.Result restore =
+                peer(1, "restore", backup, "--clients-stopped").run(SOON);
         assertThat(restore.code()).as(restore.output()).isZero();
         IDS.forEach(id -> servers.add(peer(id).start()));
         awaitServing();
