@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.queue;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
+import io.fluxkeeper.client.recipe.DoNotRetryException;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.work.CommitWrites;
 import io.fluxkeeper.core.protocol.Operation;
@@ -65,16 +66,17 @@ public final class Delivery<T> {
      * the work fails or is cancelled. While a queue or a quota has no room for them, the commit waits. If the service rejects one
      * of them for another reason, the attempt counts as failed.
      *
-     * <p>Each call adds more writes. If the work uses {@code retry} or {@code repeat}, call this method after that operator, or the
-     * writes of every try are applied.
+     * <p>Call this method once per attempt, with all writes, and after any {@code retry} or {@code repeat}.
      *
+     * @throws DoNotRetryException on a second call. Even if the work catches it, the work is cancelled, none of the writes is
+     *     applied, and the job is set aside
      * @throws IllegalStateException if the work has already completed
      */
     public void onCommit(UnaryOperator<MultiBuilder> operations) {
         if (testWrites == null) {
             Fence.onCommit(fence(), operations);
         } else {
-            testWrites.add(operations);
+            testWrites.set(operations);
         }
     }
 

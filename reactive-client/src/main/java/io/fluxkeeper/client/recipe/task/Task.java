@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.task;
 
 import io.fluxkeeper.client.MultiBuilder;
+import io.fluxkeeper.client.recipe.DoNotRetryException;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import java.util.function.UnaryOperator;
 
@@ -18,9 +19,10 @@ public record Task<I>(int number, I input, int failures, Fence fence) {
      * the work fails or is cancelled. While a queue or a quota has no room for them, the commit waits. If the service rejects one
      * of them for another reason, the attempt counts as failed.
      *
-     * <p>Each call adds more writes. If the work uses {@code retry} or {@code repeat}, call this method after that operator, or the
-     * writes of every try are applied.
+     * <p>Call this method once per attempt, with all writes, and after any {@code retry} or {@code repeat}.
      *
+     * @throws DoNotRetryException on a second call. Even if the work catches it, the work is cancelled, none of the writes is
+     *     applied, and the job is set aside
      * @throws IllegalStateException if the work has already completed
      */
     public void onCommit(UnaryOperator<MultiBuilder> operations) {

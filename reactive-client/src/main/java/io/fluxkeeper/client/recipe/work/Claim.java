@@ -83,7 +83,7 @@ public final class Claim {
         return new Attempt(
                 new WorkScope(description, source.lease),
                 writes,
-                Fence.ofClaim(source.session, description, element.token(), List.of(held), writes::add));
+                Fence.ofClaim(source.session, description, element.token(), List.of(held), writes::set));
     }
 
     /** Lets work that has failed run again, without the commit writes that it has added. */
@@ -199,9 +199,10 @@ public final class Claim {
         revoked.tryEmitEmpty();
     }
 
-    /** Runs the work until it ends, exceeds the time limit, or another consumer could get the element. */
+    /** Runs the work until it ends, exceeds the time limit, calls {@code onCommit} twice, or another consumer could get the element. */
     public <T> Flux<T> run(Supplier<? extends Publisher<? extends T>> work, @Nullable Duration timeLimit) {
-        Mono<Void> stop = RetryRules.within(timeLimit, lost());
+        Mono<Void> stop =
+                RetryRules.within(timeLimit, attempt.commitWrites().misused().or(lost()));
         Flux<T> scoped = attempt.scope().run(work, stop);
         Flux<T> leased = Flux.defer(() -> source.lease.left().isZero()
                 ? source.lease.requireValid().onErrorMap(expired -> new Lost()).thenMany(scoped)

@@ -436,10 +436,12 @@ public final class RecipeChaos {
                 down.add(name);
                 return Mono.never();
             }
-            if (element.equals(OVER_QUOTA)) {
-                delivery.onCommit(multi -> multi.create("/tenant/more", null, CreateMode.PERSISTENT));
-            }
-            delivery.onCommit(multi -> multi.create("/done/", element, CreateMode.PERSISTENT_SEQUENTIAL));
+            delivery.onCommit(multi -> {
+                if (element.equals(OVER_QUOTA)) {
+                    multi.create("/tenant/more", null, CreateMode.PERSISTENT);
+                }
+                return multi.create("/done/", element, CreateMode.PERSISTENT_SEQUENTIAL);
+            });
             return hold(element, WHOLE, delivery.fence());
         }
 
