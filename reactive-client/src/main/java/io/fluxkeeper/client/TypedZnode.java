@@ -7,6 +7,7 @@ import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.client.support.UnknownFields;
 import io.fluxkeeper.client.support.ValueFormat;
 import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodeNames;
 import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +64,7 @@ public final class TypedZnode<T> {
     /**
      * Returns a handle of the same type for the named child.
      *
-     * @throws IllegalArgumentException if the name is invalid
+     * @throws IllegalArgumentException unless the name is one valid segment; {@link ZnodeNames#encode} makes one of any key
      */
     public TypedZnode<T> child(String name) {
         return new TypedZnode<>(client, znode.child(name), format, onInvalid);

@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodeNames;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +50,7 @@ public final class ZnodeHandle {
     /**
      * Returns a handle for the named child.
      *
-     * @throws IllegalArgumentException if the name is invalid
+     * @throws IllegalArgumentException unless the name is one valid segment; {@link ZnodeNames#encode} makes one of any key
      */
     public ZnodeHandle child(String name) {
         return new ZnodeHandle(client, path.child(name), freshness);

@@ -64,6 +64,12 @@ class DiscoveryTest {
     }
 
     @Test
+    void anInstanceThatNoLookUpWouldFindFailsTheStart() {
+        assertThatThrownBy(() -> stage.start("fluxkeeper.discovery.instance-id=rack/7"))
+                .hasStackTraceContaining("single path segment, not \"rack/7\"");
+    }
+
+    @Test
     void anEmptyHostCountsAsUnset() {
         assertThat(stage.start("fluxkeeper.discovery.instance-host=")
                         .getBean(Registration.class)

@@ -226,6 +226,7 @@ class LockRegistryTest {
         for (Object key : List.of(
                 "a/b",
                 "a/0000000000",
+                "a/lock-0000000000",
                 "a",
                 "a/c",
                 "",

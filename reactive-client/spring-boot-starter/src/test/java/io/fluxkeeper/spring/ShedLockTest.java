@@ -157,6 +157,17 @@ class ShedLockTest {
     }
 
     @Test
+    void aNameWithASlashKeepsItsPathAndBlocksNoOtherName() {
+        assertThat(provider.lock(forAnHour("acme/report"))).isPresent();
+        assertThat(stage.client.at("/shedlock/acme/report").exists().block()).isTrue();
+
+        SimpleLock outer = provider.lock(forAnHour("acme")).orElseThrow();
+        assertThat(provider.lock(forAnHour("acme"))).isEmpty();
+        outer.unlock();
+        assertThat(provider.lock(forAnHour("acme/report"))).isEmpty();
+    }
+
+    @Test
     void readAndCreateOnTheParentSuffice() {
         List<Acl> acl = List.of(new Acl(Acl.READ | Acl.CREATE, Acl.OPEN.identity()));
         stage.client.at("/restricted").create("", spec -> spec.acl(acl)).block();

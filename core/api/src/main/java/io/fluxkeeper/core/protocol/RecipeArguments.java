@@ -26,7 +26,7 @@ final class RecipeArguments {
         if (element.isEmpty() || element.indexOf('/') >= 0) {
             throw new IllegalArgumentException("field 'element' must be the name of an element, not a path");
         }
-        ZnodePath.ROOT.child(element);
+        ZnodePath.of("/" + element);
     }
 
     /** Returns an immutable copy of the list, which is empty if the field was omitted. */

@@ -45,8 +45,24 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         return value.substring(value.lastIndexOf('/') + 1);
     }
 
+    /**
+     * Returns the path of a direct child.
+     *
+     * @throws IllegalArgumentException unless the name is one valid segment; {@link ZnodeNames#encode} makes one of any key
+     */
     public ZnodePath child(String name) {
-        return new ZnodePath(isRoot() ? "/" + name : value + "/" + name);
+        if (name.isEmpty() || name.indexOf('/') >= 0) {
+            throw invalidName("a name must be a single path segment, not " + quoted(name));
+        }
+        try {
+            return new ZnodePath(isRoot() ? "/" + name : value + "/" + name);
+        } catch (IllegalArgumentException invalid) {
+            throw invalidName(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private static IllegalArgumentException invalidName(String problem) {
+        return new IllegalArgumentException(problem + "; ZnodeNames.encode(key) turns any key into a name");
     }
 
     /**
@@ -137,12 +153,12 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
                 : null;
     }
 
-    private static boolean isForbidden(char c) {
+    static boolean isForbidden(char c) {
         return c <= '\u001f' || c >= '\u007f' && c <= '\u009f' || c >= '\ud800' && c <= '\uf8ff' || c >= '\ufff0';
     }
 
     /** Truncates and sanitizes a path, so that a malicious one cannot flood a log line or inject control characters. */
-    private static String quoted(String path) {
+    static String quoted(String path) {
         String head = path.length() <= 200 ? path : path.substring(0, 200) + "...";
         StringBuilder safe = new StringBuilder("\"");
         head.chars().forEach(c -> safe.append(isForbidden((char) c) ? '?' : (char) c));

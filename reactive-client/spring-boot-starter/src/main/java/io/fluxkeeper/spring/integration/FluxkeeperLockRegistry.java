@@ -56,7 +56,11 @@ public final class FluxkeeperLockRegistry implements ExpirableLockRegistry {
     @Override
     public void expireUnusedOlderThan(long age) {}
 
-    /** Uses the same path as {@code ZookeeperLockRegistry}, and a hash for a key that cannot be part of a path. */
+    /**
+     * Uses the same path as {@code ZookeeperLockRegistry}, and a hash for a key that cannot be part of a path. Escaping a slash would
+     * let two instances hold one key during a deployment. The lock of {@code a/b} is independent of that of {@code a}, because only
+     * ephemeral children are lock nodes.
+     */
     private String pathOf(Object key) {
         String text = textOf(key);
         boolean verbatim = !text.isEmpty() && text.length() <= KEY_LENGTH_MAX && isPath(prefix + text);

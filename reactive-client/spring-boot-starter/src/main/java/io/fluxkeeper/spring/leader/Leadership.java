@@ -20,7 +20,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
-import org.springframework.util.Assert;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -108,7 +107,6 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
                     "Set spring.application.name or fluxkeeper.leader.path.");
         }
         try {
-            Assert.isTrue(!election.isEmpty() && !election.contains("/"), "the name must be a single path segment");
             return ZnodePath.of(path).child(election);
         } catch (IllegalArgumentException invalid) {
             throw new SetupException(

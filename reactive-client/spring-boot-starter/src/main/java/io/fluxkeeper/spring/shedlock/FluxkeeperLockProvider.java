@@ -40,7 +40,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
         String znode = prefix + wanted.getName();
         return client.raw()
                 .get(znode, Freshness.linearizable())
-                .filter(read -> hasPassed(heldUntil(znode, read.text())))
+                .filter(read -> isFree(znode, read.text()))
                 .flatMap(free -> replace(znode, free.stat().version(), wanted.getLockAtMostUntil()))
                 .onErrorResume(NoNodeException.class, firstUse -> create(znode, wanted.getLockAtMostUntil()))
                 .flatMap(version -> held(znode, version, wanted))
@@ -72,6 +72,14 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
     /** Emits the acquired lock; empty if it has already expired, for example because an outage delayed the write. */
     private Mono<SimpleLock> held(String znode, int version, LockConfiguration wanted) {
         return hasPassed(wanted.getLockAtMostUntil()) ? Mono.empty() : Mono.just(new Held(znode, version, wanted));
+    }
+
+    /**
+     * A name keeps its slashes, as in ShedLock's own provider, or two instances could hold it during a deployment. So the lock
+     * {@code a/b} may have created the znode of the lock {@code a}, without data.
+     */
+    private static boolean isFree(String znode, String text) {
+        return text.isEmpty() || hasPassed(heldUntil(znode, text));
     }
 
     private static boolean hasPassed(Instant time) {

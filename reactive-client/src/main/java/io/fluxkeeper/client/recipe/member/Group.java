@@ -28,7 +28,7 @@ public final class Group {
      * session has not expired yet, waits until that member is gone. Cancelling the result leaves the group.
      * If this client joins twice under one name, the memberships share a znode, which one recreates if the other leaves.
      *
-     * @param name the member's name, a single path segment
+     * @param name the member's name, a single path segment; see {@link io.fluxkeeper.core.znode.ZnodeNames}
      * @param data the data that other clients see; must not be modified afterwards
      */
     public Mono<Membership> join(FluxkeeperClient client, String name, byte @Nullable [] data) {
@@ -37,11 +37,7 @@ public final class Group {
                 throw new IllegalArgumentException(
                         "a group member needs a session, but this client was built withoutSession()");
             }
-            ZnodePath member = path.child(name);
-            if (name.isEmpty() || name.indexOf('/') >= 0) {
-                throw new IllegalArgumentException("a member name must be a single path segment, not \"" + name + "\"");
-            }
-            return Membership.join(client, member, data);
+            return Membership.join(client, path.child(name), data);
         }));
     }
 

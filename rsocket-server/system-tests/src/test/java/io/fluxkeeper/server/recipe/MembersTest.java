@@ -170,7 +170,7 @@ class MembersTest {
     @Test
     void misuseFailsWithAClearMessage() {
         assertThatThrownBy(() -> Group.of("/a").join(client, "b/c", null).block(SOON))
-                .hasMessageContaining("a member name must be a single path segment, not \"b/c\"");
+                .hasMessageContaining("a name must be a single path segment, not \"b/c\"");
         assertThatThrownBy(() -> Group.of("a").members(client).blockFirst(SOON)).hasMessageContaining("a");
     }
 
