@@ -26,7 +26,12 @@
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-api</artifactId>
     </dependency>
-    <!-- The default codec finds this module, which maps Instant, Duration and the other java.time types. -->
+    <!-- The default codec finds these modules, which map Optional, and Instant, Duration and the other java.time types. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jdk8</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jsr310</artifactId>
@@ -197,6 +202,7 @@
                     <include>io.netty:netty-resolver-dns-classes-macos</include>
                     <include>io.netty:netty-resolver-dns-native-macos</include>
                     <include>com.fasterxml.jackson.core:*</include>
+                    <include>com.fasterxml.jackson.datatype:jackson-datatype-jdk8</include>
                     <include>com.fasterxml.jackson.datatype:jackson-datatype-jsr310</include>
                     <include>com.fasterxml.jackson.dataformat:jackson-dataformat-cbor</include>
                     <include>org.jspecify:jspecify</include>

@@ -21,7 +21,7 @@ public final class Values {
             return bytes;
         }
         if (value instanceof CharSequence text) {
-            return ZnodeData.text(text.toString());
+            return utf8(text.toString());
         }
         if (value instanceof ByteBuffer buffer) {
             byte[] bytes = new byte[buffer.remaining()];
@@ -35,7 +35,22 @@ public final class Values {
             return result.data();
         }
         NonValues.reject(value);
-        return new TypedCodec<>(codec, value.getClass()).write(value);
+        return new TypedCodec<>(codec, value.getClass()).writeUntyped(value);
+    }
+
+    /** UTF-8 has no form for half of a surrogate pair, and Java writes a question mark instead. */
+    private static byte[] utf8(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                if (text.codePointAt(i) <= Character.MAX_VALUE) {
+                    throw new IllegalArgumentException(
+                            "the text has half of a surrogate pair at index " + i
+                                    + ", which UTF-8 cannot store. Cut text between code points, or write it with as(String.class)");
+                }
+                i++;
+            }
+        }
+        return ZnodeData.text(text);
     }
 
     /** In events, listings and caches, null can also mean that the data was not requested. */

@@ -57,6 +57,12 @@ public record PlainValues<T>(TypedCodec<T> codec) implements ValueFormat<T> {
         return plain != null && Objects.deepEquals(read(plain), value) ? plain : codec.write(value);
     }
 
+    @Override
+    public byte[] reencode(ZnodePath znode, byte[] data) {
+        T value = read(znode, data);
+        return isPlainType() ? write(value) : codec.rewrite(value);
+    }
+
     private static byte[] bytesOf(Object value) {
         if (value instanceof ByteBuffer buffer) {
             byte[] bytes = new byte[buffer.remaining()];
@@ -90,7 +96,7 @@ public record PlainValues<T>(TypedCodec<T> codec) implements ValueFormat<T> {
             T value = codec.read(ZnodeData.json(text));
             // A type that accepts any JSON, or an object with a constructor for text, would accept every mistake.
             JsonNode json =
-                    value instanceof String || value instanceof Iterable ? null : Json.parse(codec.write(value));
+                    value instanceof String || value instanceof Iterable ? null : Json.parse(codec.rewrite(value));
             return json != null && json.isValueNode() ? value : null;
         } catch (IllegalArgumentException notAScalar) {
             return null;

@@ -10,11 +10,33 @@ import org.jspecify.annotations.Nullable;
 
 /** A codec bound to one type. Every failure is an {@link IllegalArgumentException}. */
 public record TypedCodec<T>(Codec codec, Type type) {
-    private static final byte[] NULL = ZnodeData.text("null");
+    static final byte[] NULL = ZnodeData.text("null");
 
+    /** Converts a value that will be read as this type. */
     public byte[] write(@Nullable T value) {
+        return convert(value, (checked, given) -> new RoundTrip(checked).typed(given, type));
+    }
+
+    /** Converts a value whose declared type is unknown, so that this type is only its class. */
+    public byte[] writeUntyped(T value) {
+        return convert(value, (checked, given) -> checked.encode(given, type));
+    }
+
+    /** Converts a value that was read from stored data, which needs no check. */
+    public byte[] rewrite(@Nullable T value) {
+        return convert(value, (checked, given) -> checked.serialize(given, type));
+    }
+
+    private interface Conversion {
+        byte[] apply(CheckedCodec codec, Object value) throws IOException;
+    }
+
+    private byte[] convert(@Nullable T value, Conversion conversion) {
+        if (value == null) {
+            return NULL.clone();
+        }
         try {
-            return value == null ? NULL.clone() : codec.encode(value, type);
+            return codec instanceof CheckedCodec checked ? conversion.apply(checked, value) : codec.encode(value, type);
         } catch (IOException | RuntimeException failure) {
             throw invalid("cannot serialize ", failure);
         }

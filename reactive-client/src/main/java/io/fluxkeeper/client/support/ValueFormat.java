@@ -15,7 +15,5 @@ public interface ValueFormat<T> {
      *
      * @throws IllegalArgumentException if the data does not match the type
      */
-    default byte[] reencode(ZnodePath znode, byte[] data) {
-        return write(read(znode, data));
-    }
+    byte[] reencode(ZnodePath znode, byte[] data);
 }

@@ -1,6 +1,8 @@
 package io.fluxkeeper.core.znode;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -16,28 +18,55 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Converts values of one type to and from JSON. Unknown fields are ignored, as a newer version may have added them. */
-public record Json<T>(JavaType type) {
-    private static final ObjectMapper MAPPER = new ObjectMapper()
-            .registerModules(JacksonModules.find().stream().map(Provider::get).toList())
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+public record Json<T>(ObjectMapper mapper, JavaType type) {
+    /** Parsing a number takes quadratic time, on an event loop. This is enough for 32,768 bits. */
+    private static final int NUMBER_DIGITS_MAX = 10_000;
+
+    private static final ObjectMapper MAPPER = newMapper();
+
+    /** Returns a mapper like that of {@link #of}, for further configuration. */
+    public static ObjectMapper newMapper() {
+        return new ObjectMapper(newFactory())
+                .registerModules(
+                        JacksonModules.find().stream().map(Provider::get).toList())
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    }
+
+    /** Returns a factory with the limits for stored values. Only a znode's size limits their strings. */
+    public static JsonFactory newFactory() {
+        return JsonFactory.builder()
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNumberLength(NUMBER_DIGITS_MAX)
+                        .maxStringLength(Integer.MAX_VALUE)
+                        .maxNameLength(Integer.MAX_VALUE)
+                        .build())
+                .build();
+    }
 
     public static <T> Json<T> of(Type type) {
-        return new Json<>(MAPPER.constructType(type));
+        return new Json<>(MAPPER, MAPPER.constructType(type));
     }
 
     /** Returns a converter for lists of this type. */
     public Json<List<T>> list() {
-        return new Json<>(MAPPER.getTypeFactory().constructCollectionType(List.class, type));
+        return new Json<>(mapper, mapper.getTypeFactory().constructCollectionType(List.class, type));
     }
 
     /** @throws IllegalArgumentException if the value cannot be serialized */
     public byte[] write(@Nullable T value) {
         try {
-            return MAPPER.writeValueAsBytes(value);
+            // Without the type arguments, Jackson omits the type ids of polymorphic elements.
+            return type.hasGenericTypes()
+                            && value != null
+                            && (type.hasContentType() || type.hasRawClass(value.getClass()))
+                    ? mapper.writerFor(type).writeValueAsBytes(value)
+                    : mapper.writeValueAsBytes(value);
         } catch (JsonProcessingException failure) {
             throw new IllegalArgumentException(
-                    "cannot serialize " + name() + " as JSON: " + failure.getOriginalMessage(), failure);
+                    "cannot serialize " + name() + " as JSON: " + where(failure) + failure.getOriginalMessage(),
+                    failure);
         }
     }
 
@@ -48,7 +77,7 @@ public record Json<T>(JavaType type) {
      */
     public @Nullable T read(byte @Nullable [] data) {
         try {
-            return MAPPER.readValue(data == null ? new byte[0] : data, type);
+            return mapper.readValue(data == null ? new byte[0] : data, type);
         } catch (IOException failure) {
             throw invalid(failure);
         }
@@ -57,7 +86,7 @@ public record Json<T>(JavaType type) {
     /** Like {@link #read}, but converts a JSON tree. */
     public @Nullable T read(JsonNode tree) {
         try {
-            return MAPPER.readValue(MAPPER.treeAsTokens(tree), type);
+            return mapper.readValue(mapper.treeAsTokens(tree), type);
         } catch (IOException failure) {
             throw invalid(failure);
         }

@@ -20,7 +20,7 @@ public final class ZnodeData {
     }
 
     /**
-     * Encodes an object as JSON.
+     * Encodes an object as JSON. Unlike a client's codec, it writes times as numbers, and does not check that the object can be read back.
      *
      * @throws IllegalArgumentException if Jackson cannot serialize it
      */

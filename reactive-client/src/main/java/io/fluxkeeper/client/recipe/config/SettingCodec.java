@@ -20,7 +20,7 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) implements ValueForm
 
     @Override
     public byte[] reencode(ZnodePath znode, byte[] data) {
-        return codec.write(new PlainValues<>(codec).read(data));
+        return codec.rewrite(new PlainValues<>(codec).read(data));
     }
 
     /** @throws InvalidSettingException if the data does not match the type */

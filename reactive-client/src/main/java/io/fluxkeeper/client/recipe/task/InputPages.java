@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.support.JsonCodec;
 import io.fluxkeeper.client.support.TypedCodec;
+import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodeData;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ record InputPages<I>(Run run, TypedCodec<I> codec) {
     /** Stands for an input that cannot be separated from its page. */
     private static final byte[] IN_PAGE = ZnodeData.text("fluxkeeper: this input must be read from its page");
 
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON = Json.newFactory();
 
     /** Emits the data of each of the page's tasks, for {@link #decode}. */
     Mono<List<byte[]>> split(int page) {
@@ -68,8 +69,8 @@ record InputPages<I>(Run run, TypedCodec<I> codec) {
     private List<byte[]> reencodedWithoutLoss(byte[] page) {
         try {
             List<I> inputs = decodeAll(page);
-            return Arrays.equals(codec.list().write(inputs), page)
-                    ? inputs.stream().map(codec::write).toList()
+            return Arrays.equals(codec.list().rewrite(inputs), page)
+                    ? inputs.stream().map(codec::rewrite).toList()
                     : List.of();
         } catch (IllegalArgumentException | LinkageError unreadable) {
             return List.of();
@@ -79,7 +80,7 @@ record InputPages<I>(Run run, TypedCodec<I> codec) {
     /** False for a binary codec, and for one that wraps a list in its type's name. */
     private boolean writesPlainArrays() {
         try {
-            return new String(codec.list().write(new ArrayList<>()), UTF_8).matches("\\s*\\[\\s*]\\s*");
+            return new String(codec.list().rewrite(new ArrayList<>()), UTF_8).matches("\\s*\\[\\s*]\\s*");
         } catch (IllegalArgumentException unsupported) {
             return false;
         }
