@@ -382,7 +382,7 @@ public final class FluxkeeperClient {
      * instead.
      *
      * <p>The client stops claiming jobs, gives the running ones their grace period, cancels the remaining work of recipes, and
-     * waits up to the session timeout for that work to stop.
+     * waits until that work has stopped or the lease has run out.
      * After all earlier writes, it closes the session, which deletes the session's ephemeral znodes. Later calls fail
      * with {@link ClientClosedException}.
      *

@@ -59,8 +59,9 @@ final class ClientOwner implements ApplicationListener<ContextClosedEvent>, Disp
     public void destroy() {
         Mono<Boolean> closed = ClientInternals.shutdown(client).closeAtExit(shutdownTimeout);
         if (!closed.blockOptional().orElseThrow()) {
-            LOG.warn("Fluxkeeper did not confirm within fluxkeeper.shutdown-timeout that the session is closed;"
-                    + " the session will expire after its timeout");
+            LOG.warn(
+                    "The session was not closed within fluxkeeper.shutdown-timeout, because work is still running or"
+                            + " Fluxkeeper did not confirm it; if the process exits now, the session will expire after its timeout");
         }
     }
 }

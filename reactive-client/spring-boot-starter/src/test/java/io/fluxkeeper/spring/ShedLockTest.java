@@ -1,14 +1,19 @@
 package io.fluxkeeper.spring;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
+import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.spring.shedlock.FluxkeeperLockProvider;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -21,6 +26,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ConfigurableApplicationContext;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -64,6 +72,33 @@ class ShedLockTest {
         minutesLater(15);
         report.write(reports);
         assertThat(reports).hasValue(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aJobOnAVirtualThreadUnlocksAtShutdown(boolean endsByItself) {
+        String name = "shutdown-" + endsByItself;
+        ConfigurableApplicationContext application =
+                stage.start(Report.class, "fluxkeeper.shutdown-timeout=" + (endsByItself ? "1m" : "500ms"));
+        LockProvider own = application.getBean(LockProvider.class);
+        Mono<Void> closing = application.getBean(FluxkeeperClient.class).closing();
+        CompletableFuture<Void> locked = new CompletableFuture<>();
+        Thread.ofVirtual().start(() -> {
+            SimpleLock lock = own.lock(forAnHour(name)).orElseThrow();
+            locked.complete(null);
+            try {
+                (endsByItself ? closing.then(Mono.delay(Duration.ofMillis(500))) : Mono.never()).block();
+            } finally {
+                lock.unlock();
+            }
+        });
+        assertThat(locked).succeedsWithin(SOON);
+
+        application.close();
+
+        eventually(() -> provider.lock(forAnHour(name))
+                .orElseGet(() -> fail("the lock has stayed"))
+                .unlock());
     }
 
     @Test

@@ -34,6 +34,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Work that Spring waits for at shutdown keeps its lock or leadership. */
 @Tag("slow")
@@ -194,6 +195,28 @@ class WorkAtShutdownTest {
 
         assertKeptDuringShutdown(
                 application, application.getBean(Candidate.class).executor(), "/leaders/shop/default", Runnable::run);
+    }
+
+    @Test
+    void aGuardedStreamKeepsTheLeadershipUntilItsBlockingCallHasReturned() {
+        ConfigurableApplicationContext application = startLeader();
+        Guarded guarded = application.getBean(Guarded.class);
+        Executor afterPublishOn = job -> guarded.stream(Flux.just(1)
+                        .hide()
+                        .publishOn(Schedulers.boundedElastic())
+                        .doOnNext(_ -> job.run()))
+                .onErrorComplete()
+                .subscribe();
+
+        assertKeptDuringShutdown(application, afterPublishOn, "/leaders/shop/default", Runnable::run);
+    }
+
+    @Test
+    void aThreadKeepsItsRegistryLockBeyondTheShutdownTimeout() {
+        ConfigurableApplicationContext application =
+                stage.start(Application.class, "fluxkeeper.shutdown-timeout=100ms");
+
+        assertKeptDuringShutdown(application, work -> new Thread(work).start(), LOCK, underLock(application));
     }
 
     @Test

@@ -40,6 +40,7 @@ final class BlockingCall<T> {
                 WorkThreads.run(sink.contextView(), this::run);
             } finally {
                 thread.dispose();
+                Thread.interrupted(); // disposing interrupts this thread, on which the recipe goes on
             }
         });
     }

@@ -400,10 +400,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
     /** Closes the session after all earlier writes, and completes when it is closed. Thread-safe. */
     public Mono<Void> close() {
-        return Mono.defer(() -> {
-            shutdown.close();
-            return closed.asMono();
-        });
+        return shutdown.close();
     }
 
     private void closeSession() {

@@ -55,8 +55,9 @@ public final class FatalErrors {
     }
 
     /** Passes the fatal errors in the work to {@code fail}, which must cancel the work. */
-    public static <T> Flux<T> intercept(Flux<T> work, ContextView context, Consumer<Throwable> fail) {
-        RunningWork running = new RunningWork(context, fail);
+    public static <T> Flux<T> intercept(
+            Flux<T> work, ContextView context, RunningWork.Resource resource, Consumer<Throwable> fail) {
+        RunningWork running = new RunningWork(context, resource, fail);
         Context added = Context.empty();
         if (Supported.DROP_HOOK) {
             // Mono.fromFuture drops what its subscriber throws.

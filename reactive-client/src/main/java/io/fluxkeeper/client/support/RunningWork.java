@@ -1,12 +1,13 @@
 package io.fluxkeeper.client.support;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.CoreSubscriber;
+import reactor.core.Disposable;
 import reactor.core.Exceptions;
-import reactor.core.Scannable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
@@ -20,19 +21,32 @@ import reactor.util.context.ContextView;
 public final class RunningWork {
     private static final ThreadLocal<@Nullable RunningWork> MARK = new ThreadLocal<>();
 
+    /** The number of subscriptions to work in this JVM. Without any, the tasks of the application are left alone. */
+    private static final AtomicInteger SUBSCRIBED = new AtomicInteger();
+
     static {
         Schedulers.onScheduleHook(RunningWork.class.getName(), RunningWork::onSchedule);
     }
 
+    /** The lock, partition or claim under which work runs. Its {@code toString} names it in the log. */
+    public interface Resource {
+        /** Keeps the resource until the result is disposed. Returns null if it has already been given up. */
+        @Nullable
+        Disposable hold();
+    }
+
+    private final Resource resource;
     private final Consumer<Throwable> onFailure;
     private final ContextView context;
     private final @Nullable RunningWork outer;
     private final AtomicBoolean failed = new AtomicBoolean();
+    private final AtomicBoolean counted = new AtomicBoolean();
     private volatile boolean cancelled;
     private volatile boolean terminated;
 
     /** @param context that of the work's subscriber */
-    RunningWork(ContextView context, Consumer<Throwable> onFailure) {
+    RunningWork(ContextView context, Resource resource, Consumer<Throwable> onFailure) {
+        this.resource = resource;
         this.onFailure = onFailure;
         this.context = context;
         this.outer = of(context);
@@ -81,13 +95,57 @@ public final class RunningWork {
         return new Flux<>() {
             @Override
             public void subscribe(CoreSubscriber<? super T> actual) {
-                run(RunningWork.this, () -> work.subscribe(new Boundary<T>(actual, added)));
+                counted.set(true);
+                SUBSCRIBED.incrementAndGet();
+                call(() -> work.subscribe(new Boundary<T>(actual, added)));
             }
         };
     }
 
+    private void call(Runnable code) {
+        if (MARK.get() == this) {
+            code.run();
+            return;
+        }
+        RunningCode running = RunningCode.begin(this, null);
+        try {
+            run(this, code);
+        } finally {
+            running.returned();
+        }
+    }
+
+    /**
+     * Keeps the resource until the work's code has returned on every thread.
+     *
+     * @param completed whether the work itself has said that it is done. A task that it has started without a subscriber, such as
+     *     a poller, is then meant to go on, and the call in which it has said so is about to return
+     */
+    private void holdForRunningCode(boolean completed) {
+        if (counted.getAndSet(false)) {
+            SUBSCRIBED.decrementAndGet();
+        }
+        RunningCode.forEach(code -> {
+            if (encloses(code.owner())
+                    && !(completed && (code.isOnThisThread() ? code.isCall() : code.isAnonymous()))
+                    && resource.hold() instanceof Disposable hold) {
+                run(null, () -> code.reportIfStuck(resource));
+                code.atReturn(() -> run(outer, hold::dispose));
+            }
+        });
+    }
+
+    private boolean encloses(@Nullable RunningWork work) {
+        RunningWork at = work;
+        while (at != null && at != this) {
+            at = at.outer;
+        }
+        return at != null;
+    }
+
     private final class Boundary<T> extends SignalRelay<T> {
         private final Context inner;
+        private boolean completes = true;
 
         Boundary(CoreSubscriber<? super T> actual, ContextView added) {
             super(actual);
@@ -100,22 +158,35 @@ public final class RunningWork {
         }
 
         @Override
+        public void onError(Throwable failure) {
+            completes = false;
+            super.onError(failure);
+        }
+
+        @Override
         void relay(@Nullable T value, Runnable signal) {
             if (value == null) {
                 terminated = true;
+                holdForRunningCode(completes);
             }
             run(outer, signal);
         }
 
         @Override
         public void request(long n) {
-            run(RunningWork.this, () -> super.request(n));
+            call(() -> super.request(n));
         }
 
         @Override
         public void cancel() {
             cancelled = true;
-            super.cancel();
+            try {
+                super.cancel(); // first, so that no code begins after the search
+            } finally {
+                if (!terminated) {
+                    holdForRunningCode(false);
+                }
+            }
         }
     }
 
@@ -133,31 +204,29 @@ public final class RunningWork {
 
     /** Reactor calls this for every task in the JVM. */
     private static Runnable onSchedule(Runnable task) {
+        // Work whose source signals on a foreign thread, as an HTTP client does, schedules its tasks without a mark.
+        if (SUBSCRIBED.get() == 0) {
+            return task;
+        }
         RunningWork work = current();
-        return work == null ? task : () -> work.runTask(task);
+        return () -> runTask(work, task);
     }
 
-    private void runTask(Runnable task) {
+    private static void runTask(@Nullable RunningWork work, Runnable task) {
+        RunningCode running = RunningCode.begin(work, task);
         try {
-            run(this, () -> WorkThreads.run(context, task));
+            if (work == null) {
+                task.run();
+            } else {
+                run(work, () -> WorkThreads.run(work.context, task));
+            }
         } catch (LinkageError | VirtualMachineError fatal) {
-            RunningWork broken = brokenBy(task);
-            if (broken != null) {
+            if (running.owner() instanceof RunningWork broken) {
                 broken.fail(fatal);
             }
             throw fatal; // the application's handler for uncaught exceptions may want to exit
-        }
-    }
-
-    /** A task that names its subscriber may belong to a separate subscription, which this work has only started. */
-    private @Nullable RunningWork brokenBy(Runnable task) {
-        try {
-            Object served = task instanceof CoreSubscriber<?>
-                    ? task
-                    : Scannable.from(task).scanUnsafe(Scannable.Attr.ACTUAL);
-            return served instanceof CoreSubscriber<?> subscriber ? of(subscriber.currentContext()) : this;
-        } catch (RuntimeException | StackOverflowError unknown) {
-            return this;
+        } finally {
+            running.returned();
         }
     }
 }

@@ -34,8 +34,11 @@ public final class Shutdown {
     private final CloseSteps taskWorkers = new CloseSteps();
     private final CloseSteps work = new CloseSteps();
     private final CloseSteps cleanups = new CloseSteps();
+    private final CloseSteps holders = new CloseSteps();
+    private final Sinks.Empty<Void> overdue = Sinks.empty();
     private final AtomicLong longestGraceMillis = new AtomicLong();
     private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile boolean released;
     private volatile boolean hasBegun;
 
     /**
@@ -81,6 +84,24 @@ public final class Shutdown {
         return cleanups.add(step);
     }
 
+    /**
+     * For a step that waits for work under a lock: the session stays open until it has completed, even beyond the shutdown's limit.
+     *
+     * @param stopped must complete when the lease has run out, at the latest
+     */
+    public Mono<Void> keepingSession(Mono<Void> stopped) {
+        return Mono.defer(() -> {
+            Mono<Void> once = stopped.cache();
+            holders.add(once);
+            return once;
+        });
+    }
+
+    /** Completes when the shutdown no longer waits for work to end by itself. */
+    public Mono<Void> overdue() {
+        return overdue.asMono();
+    }
+
     public boolean hasBegun() {
         return hasBegun;
     }
@@ -119,15 +140,26 @@ public final class Shutdown {
      */
     public void stopWork(Duration stopMax) {
         awaitJobs();
-        Mono.firstWithSignal(work.runRegistered(), overdue(stopMax, Shutdown::exitTimer))
+        Mono.firstWithSignal(work.runRegistered(), timeLimit(stopMax, Shutdown::exitTimer))
                 .block();
     }
 
-    /** Goes through the remaining stages, and waits up to the session timeout for cancelled work. Only the first call has an effect. */
-    public void close() {
-        if (!closing.getAndSet(true)) {
-            finish(sessionTimeout.get(), Mono::delay);
-        }
+    /**
+     * Goes through the remaining stages, with the session timeout as their limit, and completes when the client has terminated.
+     * Work that closes its own client would wait for itself, so its wait ends with that limit.
+     */
+    public Mono<Void> close() {
+        return Mono.deferContextual(context -> {
+            boolean byWork = RunningWork.of(context) != null || RunningCode.isWorkOnThisThread();
+            if (!closing.getAndSet(true)) {
+                RunningWork.run(null, () -> finish(sessionTimeout.get(), Mono::delay));
+            }
+            return byWork ? Mono.firstWithSignal(closed, overdue().then(Mono.defer(this::closedUnlessHeld))) : closed;
+        });
+    }
+
+    private Mono<Void> closedUnlessHeld() {
+        return released ? closed : Mono.empty();
     }
 
     /**
@@ -147,16 +179,17 @@ public final class Shutdown {
         });
     }
 
-    /** The result completes when the session has been told to close. */
+    /** The result completes when the session has been told to close, or is kept for work that has outlasted the limit. */
     private Mono<Void> finish(Duration stopMax, Function<Duration, Mono<?>> timer) {
-        Sinks.Empty<Void> told = Sinks.empty();
         drain(timer)
                 .then(Mono.defer(
-                        () -> Mono.firstWithSignal(work.start().and(cleanups.start()), overdue(stopMax, timer))))
+                        () -> Mono.firstWithSignal(work.start().and(cleanups.start()), timeLimit(stopMax, timer))))
                 .onErrorComplete() // the application may have disposed of Reactor's schedulers
-                .doOnTerminate(closeSession)
-                .subscribe(null, null, told::tryEmitEmpty);
-        return told.asMono();
+                .subscribe(null, null, () -> {
+                    holders.start().doOnTerminate(() -> released = true).subscribe(null, null, closeSession);
+                    overdue.tryEmitEmpty();
+                });
+        return overdue();
     }
 
     private Mono<Void> drain(Function<Duration, Mono<?>> timer) {
@@ -170,11 +203,11 @@ public final class Shutdown {
         return Mono.firstWithSignal(drained, latest.then()).onErrorComplete();
     }
 
-    private static Mono<Void> overdue(Duration stopMax, Function<Duration, Mono<?>> timer) {
+    private static Mono<Void> timeLimit(Duration stopMax, Function<Duration, Mono<?>> timer) {
         return timer.apply(stopMax)
                 .doOnNext(late -> LOG.warn(
-                        "running recipes did not stop within {} ms; the shutdown goes on. If their cleanup needs more"
-                                + " time, see reactive-client/docs/client.md#closing",
+                        "running recipes did not stop within {} ms; the session and its locks are kept until their work"
+                                + " has stopped or the process exits. See reactive-client/docs/client.md#closing",
                         stopMax.toMillis()))
                 .then();
     }

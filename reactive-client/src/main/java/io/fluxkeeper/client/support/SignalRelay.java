@@ -39,7 +39,7 @@ abstract class SignalRelay<T> implements CoreSubscriber<T>, Subscription {
     }
 
     @Override
-    public final void onError(Throwable failure) {
+    public void onError(Throwable failure) {
         relay(null, () -> actual.onError(failure));
     }
 

@@ -3,6 +3,7 @@ package io.fluxkeeper.spring.integration;
 import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.Fence;
+import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
@@ -30,7 +31,8 @@ public final class FluxkeeperLockRegistry implements ExpirableLockRegistry {
     public FluxkeeperLockRegistry(FluxkeeperClient client, String path) {
         this.client = client;
         this.prefix = ZnodePath.of(path).equals(ZnodePath.ROOT) ? path : path + "/";
-        ClientInternals.shutdown(client).onClose(holds.drain());
+        Shutdown shutdown = ClientInternals.shutdown(client);
+        shutdown.onClose(shutdown.keepingSession(holds.drain()));
     }
 
     /**

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,7 +53,8 @@ final class LeaderTask {
     }
 
     /** See {@link WorkScope#hold}. */
-    @Nullable Disposable hold() {
+    @Nullable
+    Disposable hold() {
         return scope.hold();
     }
 
@@ -139,16 +139,10 @@ final class LeaderTask {
      * {@link CancellationException}, so that the subscriber does not mistake partial output for complete output.
      */
     <T> Flux<T> guard(Flux<T> work) {
-        AtomicBoolean done = new AtomicBoolean();
-        return trackStart(FatalErrors.isolate(work))
-                .contextWrite(context -> context.put(WorkScope.class, scope))
-                .doOnComplete(() -> done.set(true))
-                .takeUntilOther(ended.asMono())
-                .concatWith(Mono.defer(() -> done.get()
-                        ? Mono.empty()
-                        : Mono.error(new CancellationException(
-                                "@LeaderOnly method cancelled: this instance lost leadership (" + term.fence()
-                                        + ")"))));
+        Mono<Void> stop = ended.asMono()
+                .then(Mono.error(() -> new CancellationException(
+                        "@LeaderOnly method cancelled: this instance lost leadership (" + term.fence() + ")")));
+        return FatalErrors.isolate(scope.include(trackStart(work), stop));
     }
 
     /** The start ends with the first signal at the latest, because the subscriber's code then runs on the same thread. */

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.recipe.support.Directories;
+import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -37,13 +38,28 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration wanted) {
+        Shutdown shutdown = ClientInternals.shutdown(client);
+        LockedJob job = new LockedJob(shutdown, wanted.getLockAtMostUntil());
+        Optional<SimpleLock> lock = Optional.empty();
+        try {
+            // A closing client would not wait for the unlock.
+            lock = shutdown.isClosing() ? lock : acquire(wanted, job);
+            return lock;
+        } finally {
+            if (lock.isEmpty()) {
+                job.end();
+            }
+        }
+    }
+
+    private Optional<SimpleLock> acquire(LockConfiguration wanted, LockedJob job) {
         String znode = prefix + wanted.getName();
         return client.raw()
                 .get(znode, Freshness.linearizable())
                 .filter(read -> isFree(znode, read.text()))
                 .flatMap(free -> replace(znode, free.stat().version(), wanted.getLockAtMostUntil()))
                 .onErrorResume(NoNodeException.class, firstUse -> create(znode, wanted.getLockAtMostUntil()))
-                .flatMap(version -> held(znode, version, wanted))
+                .flatMap(version -> held(znode, version, wanted, job))
                 .blockOptional();
     }
 
@@ -70,8 +86,8 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
     }
 
     /** Emits the acquired lock; empty if it has already expired, for example because an outage delayed the write. */
-    private Mono<SimpleLock> held(String znode, int version, LockConfiguration wanted) {
-        return hasPassed(wanted.getLockAtMostUntil()) ? Mono.empty() : Mono.just(new Held(znode, version, wanted));
+    private Mono<SimpleLock> held(String znode, int version, LockConfiguration wanted, LockedJob job) {
+        return hasPassed(wanted.getLockAtMostUntil()) ? Mono.empty() : Mono.just(new Held(znode, version, wanted, job));
     }
 
     /**
@@ -108,11 +124,14 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
     private final class Held extends AbstractSimpleLock {
         private final String znode;
         private final int version;
+        private final LockedJob job;
 
-        Held(String znode, int version, LockConfiguration configuration) {
+        Held(String znode, int version, LockConfiguration configuration, LockedJob job) {
             super(configuration);
             this.znode = znode;
             this.version = version;
+            this.job = job;
+            job.lockedUntil(configuration.getLockAtMostUntil());
         }
 
         @Override
@@ -123,6 +142,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
             try {
                 replace(znode, version, lockConfiguration.getUnlockTime()).block();
             } finally {
+                job.end();
                 if (interrupted) {
                     Thread.currentThread().interrupt();
                 }
@@ -135,7 +155,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
                 return Optional.empty();
             }
             return replace(znode, version, longer.getLockAtMostUntil())
-                    .flatMap(next -> held(znode, next, longer))
+                    .flatMap(next -> held(znode, next, longer, job))
                     .blockOptional();
         }
     }

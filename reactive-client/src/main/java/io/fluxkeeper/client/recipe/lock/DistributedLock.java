@@ -52,8 +52,7 @@ public final class DistributedLock {
      * waiting for the lock, but work that has begun goes on and keeps the lock. Only the loss of the lease cancels the work, and
      * the result then fails with {@link LeaseLostException}. The {@code timeLimit} of a job that has called this method does not cancel it.
      *
-     * <p>A shutdown waits for the work only up to its limit, and then closes the session. The next holder can then overlap with code
-     * that is still running, whose fenced writes are rejected.
+     * <p>A shutdown gives the work {@linkplain FluxkeeperClient#close time to end}, and then cancels it like that of {@link #using}.
      *
      * @param work is called on the client's event loop and must not block there; it may switch to another scheduler
      */
@@ -68,8 +67,8 @@ public final class DistributedLock {
     }
 
     /**
-     * Like {@link #withLock}, for work that streams or has no end, and that the caller can cancel. The lock is released as soon as
-     * the work ends or is cancelled, so code that a cancellation does not stop must be wrapped in {@link Work}. If
+     * Like {@link #withLock}, for work that streams or has no end, and that the caller can cancel. The lock is released once
+     * the work has ended or was cancelled, and its code on Reactor's schedulers has returned. For other threads, see {@link Work}. If
      * the service has been unreachable for almost the session timeout, the work is cancelled before another client can
      * acquire the lock, and the stream fails with {@link LeaseLostException}.
      *

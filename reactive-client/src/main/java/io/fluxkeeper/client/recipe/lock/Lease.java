@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.client.support.Closing;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -33,6 +35,11 @@ public final class Lease implements AutoCloseable {
     /** Whether the holder has called {@link #over} or {@link #left}, and so can learn of a loss. */
     private volatile boolean monitored;
 
+    /** Completes when the client closes while the holder waits for {@link #over}. */
+    private final Sinks.Empty<Void> told = Sinks.empty();
+
+    private volatile boolean closing;
+
     Lease(Grant grant) {
         this.grant = grant;
         this.scope = new WorkScope(grant.description, grant.timer);
@@ -51,16 +58,29 @@ public final class Lease implements AutoCloseable {
      */
     public Duration left() {
         monitored = true;
-        return releasing.get() || grant.isLost() ? Duration.ZERO : grant.timer.left();
+        return closing || releasing.get() || grant.isLost() ? Duration.ZERO : grant.timer.left();
     }
 
     /**
      * Completes when work must stop: shortly before another client could acquire the lock ({@link LockSpec#notice}), or
      * when the lock is released. Also completes when the client learns that the lock node was deleted, in which case
-     * another client may already hold the lock. Signals on Reactor's parallel scheduler or the client's event loop.
+     * another client may already hold the lock. A client that closes completes it too, and then waits up to the session
+     * timeout for the release. May signal on the client's event loop.
      */
     public Mono<Void> over() {
         monitored = true;
+        Mono<Void> noticeAtClose = Mono.defer(() -> {
+            closing = true;
+            told.tryEmitEmpty();
+            return lost();
+        });
+        return Mono.using(
+                () -> ClientInternals.shutdown(grant.timer.client()).onClose(noticeAtClose),
+                _ -> Mono.firstWithSignal(told.asMono(), lost()),
+                Disposable::dispose);
+    }
+
+    private Mono<Void> lost() {
         return Mono.firstWithSignal(ended.asMono(), grant.timer.awaitExpiry());
     }
 
@@ -91,10 +111,11 @@ public final class Lease implements AutoCloseable {
             Function<Fence, ? extends Publisher<? extends T>> work,
             @Nullable HeldLocks outer,
             WorkScope.AtShutdown atShutdown) {
+        monitored = true;
         return scope.run(
                 () -> Flux.<T>from(OverrunDetector.nonNull(work.apply(grant.fence)))
                         .contextWrite(context -> HeldLocks.add(context, grant, outer)),
-                over().then(Mono.error(() -> new LeaseLostException(grant.description, null))),
+                lost().then(Mono.error(() -> new LeaseLostException(grant.description, null))),
                 atShutdown);
     }
 

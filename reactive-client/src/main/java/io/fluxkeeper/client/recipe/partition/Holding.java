@@ -51,7 +51,7 @@ public final class Holding {
 
     /**
      * Completes when work on the partition must stop: the session lease is about to run out, or the partition was
-     * released. May signal on Reactor's parallel scheduler.
+     * released. May signal on any thread.
      */
     public Mono<Void> over() {
         return over.asMono();

@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.support;
 
 import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.RunningWork;
 import io.fluxkeeper.client.support.Shutdown;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,11 +23,11 @@ import reactor.util.context.ContextView;
 
 /**
  * Tracks the work under one lock, partition or claim until that work has really stopped. Reactive Streams does not
- * acknowledge a cancellation, so work may still be running after it was cancelled. Such work looks up this scope in the
- * Reactor context and calls {@link #hold}. The recipe releases the lock, partition or claim only once {@link #stopped}
+ * acknowledge a cancellation, so work may still be running after it was cancelled. {@link RunningWork} calls {@link #hold} for
+ * the code that it can see, and {@code Work} finds this scope in the Reactor context. The recipe releases the lock, partition or claim only once {@link #stopped}
  * completes. An instance is thread-safe and cannot be reused.
  */
-public final class WorkScope {
+public final class WorkScope implements RunningWork.Resource {
     private static final Logger LOG = LoggerFactory.getLogger(WorkScope.class);
     private static final int STOPPED = -1;
 
@@ -36,6 +37,7 @@ public final class WorkScope {
         CANCEL,
         /** Like {@link #CANCEL}, but fails the stream if the session stays open, because the application may wait for the stream first. */
         CANCEL_AND_FAIL,
+        /** Cancels the work only when the shutdown's wait for it is {@linkplain Shutdown#overdue over}. */
         AWAIT
     }
 
@@ -75,6 +77,7 @@ public final class WorkScope {
      * Keeps the recipe from releasing its lock, partition or claim until the result is disposed. Returns null if this
      * scope has already stopped; the caller must not start its work then.
      */
+    @Override
     public @Nullable Disposable hold() {
         return holds.updateAndGet(now -> now == STOPPED ? now : now + 1) == STOPPED ? null : new Hold();
     }
@@ -126,16 +129,16 @@ public final class WorkScope {
                 Context context = actual.currentContext();
                 ScopedWork<T> scoped = new ScopedWork<>(actual, context.put(WorkScope.class, WorkScope.this), settled);
                 scoped.open(stop);
-                stopAtShutdown(scoped, atShutdown);
+                stopAtShutdown(scoped, atShutdown, settled);
                 Disposable hold = enter(context);
                 if (hold != null) {
-                    scoped.run(FatalErrors.intercept(monitored, context, scoped::fail), hold);
+                    scoped.run(FatalErrors.intercept(monitored, context, WorkScope.this, scoped::fail), hold);
                 }
             }
         };
     }
 
-    private void stopAtShutdown(ScopedWork<?> work, AtShutdown atShutdown) {
+    private void stopAtShutdown(ScopedWork<?> work, AtShutdown atShutdown, Mono<Void> settled) {
         Shutdown shutdown = ClientInternals.shutdown(lease.client());
         whenStopped(shutdown.onStop(Mono.defer(() -> {
             if (atShutdown == AtShutdown.CANCEL_AND_FAIL && !shutdown.isClosing()) {
@@ -143,8 +146,16 @@ public final class WorkScope {
             } else if (atShutdown != AtShutdown.AWAIT) {
                 work.cancelWork();
             }
-            return stopped();
+            Mono<Void> late =
+                    shutdown.overdue().then(Mono.fromRunnable(work::cancelWork)).then(settled);
+            return shutdown.keepingSession(Mono.firstWithSignal(stopped(), late));
         })));
+    }
+
+    /** Like {@link #run(Supplier, Mono)}, for work that joins this scope from outside the recipe's own stream. */
+    public <T> Flux<T> include(Flux<T> work, Mono<Void> stop) {
+        return Flux.defer(() -> new WorkScope(description, lease).<T>run(() -> work, stop, AtShutdown.AWAIT))
+                .contextWrite(context -> context.put(WorkScope.class, this));
     }
 
     /**
@@ -201,5 +212,10 @@ public final class WorkScope {
                 .timeout(lease.client().sessionTimeout(), Mono.empty())
                 .doOnSuccess(
                         late -> LOG.warn("the cleanup for {} did not finish in time and was cancelled", description));
+    }
+
+    @Override
+    public String toString() {
+        return description;
     }
 }

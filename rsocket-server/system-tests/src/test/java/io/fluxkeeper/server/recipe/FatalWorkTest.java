@@ -8,6 +8,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.support.RunningWork;
 import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.time.Duration;
 import java.util.List;
@@ -129,13 +130,14 @@ class FatalWorkTest {
     }
 
     @Test
-    void theTasksOfTheWorksSubscriberAreLeftAlone() {
-        Runnable task = () -> {};
+    void theTasksOfTheWorksSubscriberAreNotTheWorks() {
+        Mono<Boolean> marked =
+                Mono.fromCallable(() -> RunningWork.current() != null).subscribeOn(Schedulers.single());
 
-        assertThat(LOCK.using(client, fence -> LATER)
-                        .map(result -> Schedulers.onSchedule(task))
-                        .blockLast(SOON))
-                .isSameAs(task);
+        assertThat(LOCK.using(client, fence -> marked.concatWith(Mono.never()))
+                        .flatMap(inside -> marked.map(outside -> List.of(inside, outside)))
+                        .blockFirst(SOON))
+                .containsExactly(true, false);
     }
 
     private static Mono<Void> loop(int round, CompletableFuture<Void> far) {

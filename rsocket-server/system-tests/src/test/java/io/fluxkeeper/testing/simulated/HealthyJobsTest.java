@@ -47,10 +47,24 @@ class HealthyJobsTest {
     void closingIsNoCrashEvenIfTheWorkDoesNotStop() {
         simulate((ensemble, client) -> {
             ensemble.await(fill(client, 1));
-            restartConsumers(ensemble, Mono.deferContextual(context -> {
+            Mono<Integer> endless = Mono.deferContextual(context -> {
                 WorkScope.holdIn(context); // like blocking work that ignores its interrupt
                 return Mono.never();
-            }));
+            });
+            for (int i = 0; i < INTERRUPTIONS; i++) {
+                SimulatedProcess consumer = ensemble.start(
+                        "consumer " + i,
+                        own -> QUEUE.consume(own, 1, n -> endless)
+                                .onErrorComplete()
+                                .then()
+                                .and(Mono.delay(ofSeconds(1)).then(own.close())));
+                ensemble.runFor(ofSeconds(10));
+                assertThat(consumer.isDone())
+                        .as("the client closes under its work")
+                        .isFalse();
+                consumer.kill();
+                ensemble.runFor(ofSeconds(10));
+            }
             assertStillQueued(ensemble);
         });
     }

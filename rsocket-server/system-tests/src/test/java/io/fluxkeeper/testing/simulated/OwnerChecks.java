@@ -2,10 +2,13 @@ package io.fluxkeeper.testing.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.Fence;
+import io.fluxkeeper.client.support.RunningCode;
+import io.fluxkeeper.client.support.RunningWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +31,8 @@ final class OwnerChecks {
     private final List<Hold> holds = new ArrayList<>();
     private final Map<String, Hold> lastHolds = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
+    private final Map<Hold, Long> leaseEnds = new HashMap<>();
+    private final List<RunningCode> calls = new ArrayList<>();
     private int rejectedFences;
 
     OwnerChecks(SimulatedEnsemble ensemble) {
@@ -43,6 +48,49 @@ final class OwnerChecks {
                 .doOnNext(done -> holds.remove(hold))
                 .doOnCancel(() -> holds.remove(hold));
         return Work.withCleanup(work.doFirst(() -> enter(client, hold)), cleanup);
+    }
+
+    /**
+     * Counts the process as an owner while its work is in a call that ignores the cancellation, up to the end of its lease. A
+     * simulation's only thread cannot block, so the call is registered as the task of a scheduler would be.
+     */
+    Mono<Long> holdInBlockingCall(
+            FluxkeeperClient client, VirtualLoop process, String resource, int weight, Fence fence) {
+        return Mono.create(sink -> {
+            Hold hold = new Hold(resource, weight, process, fence);
+            FluxkeeperClient session =
+                    client.inSession(ClientInternals.recipeHost(client).liveSession());
+            Runnable renew =
+                    () -> leaseEnds.merge(hold, now() + session.leaseLeft().toMillis(), Math::max);
+            renew.run();
+            enter(client, hold);
+            RunningCode call = RunningCode.begin(RunningWork.current(), () -> {});
+            calls.add(call);
+            long longest = ensemble.random().nextBoolean()
+                    ? 500
+                    : 3 * client.sessionTimeout().toMillis();
+            long end = now() + ensemble.random().nextLong(longest);
+            RunningWork.run(
+                    null,
+                    () -> Mono.delay(Duration.ofMillis(50))
+                            .doOnNext(_ -> renew.run())
+                            .repeat(() -> now() < end)
+                            .subscribe(null, null, () -> {
+                                holds.remove(hold);
+                                calls.remove(call);
+                                call.returned();
+                                sink.success(0L);
+                            }));
+        });
+    }
+
+    /** The calls of killed processes would otherwise stay registered in this JVM. */
+    void endCalls() {
+        List.copyOf(calls).forEach(RunningCode::returned);
+    }
+
+    private long now() {
+        return ensemble.clock().millis();
     }
 
     private void enter(FluxkeeperClient client, Hold hold) {
@@ -77,7 +125,8 @@ final class OwnerChecks {
     }
 
     private Stream<Hold> running() {
-        return holds.stream().filter(hold -> hold.process().isRunning());
+        return holds.stream()
+                .filter(hold -> hold.process().isRunning() && now() < leaseEnds.getOrDefault(hold, Long.MAX_VALUE));
     }
 
     /** The total weight of the owners of the resources with this prefix. */

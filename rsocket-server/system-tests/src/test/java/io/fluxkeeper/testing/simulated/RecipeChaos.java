@@ -54,7 +54,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Runs all recipes at once in three processes, whose work fails, hangs and is cancelled at random, while replies are
+ * Runs all recipes at once in three processes, whose work fails, hangs, blocks and is cancelled at random, while replies are
  * lost, sessions expire and leaders change. Meanwhile, processes shut down, a job crashes them, one of them has older classes,
  * and quotas and ACLs apply. It then lets the work finish, makes new work hang to see that every worker
  * is busy, and finally stops the recipes while their sessions live on.
@@ -182,6 +182,7 @@ public final class RecipeChaos {
                         .map(Znode::path)
                         .collectList()));
         assertThat(owners.rejectedFences()).isPositive();
+        owners.endCalls();
     }
 
     private void restrict() {
@@ -423,7 +424,9 @@ public final class RecipeChaos {
         }
 
         private Mono<Long> hold(String resource, int weight, Fence fence) {
-            return owners.hold(client, loop(), resource, weight, fence, work());
+            return phase == Phase.TROUBLE && ensemble.random().nextInt(6) == 0
+                    ? owners.holdInBlockingCall(client, loop(), resource, weight, fence)
+                    : owners.hold(client, loop(), resource, weight, fence, work());
         }
 
         private Flux<Long> lock(LockSpec spec, String resource, int weight) {

@@ -33,6 +33,18 @@ class RecipeMutantsTest {
                         "!kept.contains(claim)",
                         "true"),
                 new SourceMutant(
+                        "a recipe does not wait for a blocking call",
+                        OwnerChecks.TWO_OWNERS,
+                        CLIENT + "support/RunningWork",
+                        "holdForRunningCode(false);",
+                        ""),
+                new SourceMutant(
+                        "a shutdown closes the session under running work",
+                        OwnerChecks.TWO_OWNERS,
+                        CLIENT + "support/Shutdown",
+                        "holders.add(once);",
+                        ""),
+                new SourceMutant(
                         "a claim's fence ignores its token",
                         OwnerChecks.STALE_FENCE,
                         CORE + "tree/RecipePlan",
