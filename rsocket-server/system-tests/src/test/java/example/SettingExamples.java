@@ -21,8 +21,8 @@ public final class SettingExamples {
     }
 
     /** For code that asks {@code get()} when it needs them: never null, and never waits. */
-    public static LiveValue<Limits> live(FluxkeeperClient client) {
-        return LIMITS.live(client, new Limits(100, 10));
+    public static Mono<LiveValue<Limits>> live(FluxkeeperClient client) {
+        return LIMITS.live(client, new Limits(100, 10)).ready();
     }
 
     /** Doubles the allowed requests, without losing concurrent changes. */

@@ -62,8 +62,10 @@ final class CacheSubscription implements Subscription {
     }
 
     void end(@Nullable Throwable why) {
-        failure = why;
-        done = true;
+        if (!done) {
+            failure = why;
+            done = true;
+        }
         emit();
     }
 

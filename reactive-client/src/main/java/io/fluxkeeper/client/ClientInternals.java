@@ -1,6 +1,7 @@
 package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.call.RootPath;
+import io.fluxkeeper.client.support.ClientAccess;
 import io.fluxkeeper.client.support.RecipeChannel;
 import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.client.support.ValueFormat;
@@ -25,6 +26,10 @@ public final class ClientInternals {
     /** Gives recipes their streams. */
     public static RecipeChannel.Host recipeHost(FluxkeeperClient client) {
         return client.session();
+    }
+
+    public static ClientAccess access(FluxkeeperClient client) {
+        return client.session().access();
     }
 
     public static Shutdown shutdown(FluxkeeperClient client) {

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.fluxkeeper.client.call.ReadableObservation;
 import io.fluxkeeper.client.call.RecipeWrites;
 import io.fluxkeeper.client.call.RootPath;
 import io.fluxkeeper.client.call.RootPrefixer;
@@ -9,6 +10,7 @@ import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.client.past.PastPages;
 import io.fluxkeeper.client.past.PlannedRevert;
 import io.fluxkeeper.client.session.ClientSession;
+import io.fluxkeeper.client.support.ClientAccess;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.client.watch.StreamSpec;
 import io.fluxkeeper.client.watch.WatchFlux;
@@ -318,7 +320,11 @@ public final class FluxkeeperClient {
 
     /** Maintains an in-memory copy of a subtree until the cache or the client is closed. */
     public ZnodeCache cache(ObserveSpec spec) {
-        return spec.endsAtExact() ? new ZnodeCache(observe(spec)) : ZnodeCache.following(spec.path(), observe(spec));
+        // A snapshot is a single call, which waits and fails like any other.
+        return spec.endsAtExact()
+                ? new ZnodeCache(spec, new ClientAccess(), observe(spec))
+                : new ZnodeCache(
+                        spec, session.access(), ReadableObservation.confirmed(spec, this::observe, raw()::exists));
     }
 
     /**

@@ -1,19 +1,22 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.call.ReadableObservation;
 import io.fluxkeeper.client.call.Retries;
-import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.ClientAccess;
+import io.fluxkeeper.client.support.CopyState;
+import io.fluxkeeper.client.support.GuardedMap;
+import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.Collections;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,13 +24,16 @@ import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * An in-memory copy of a subtree, kept up to date until the cache or its client is closed. Once {@link #ready}, it
  * equals the service's state at {@link #zxid}. It may lag slightly; if that matters, read from the service. If the
  * changes missed during a disconnection are no longer retained, the cache reloads the full state and removes the znodes
  * deleted in the meantime. Thread-safe.
+ *
+ * <p>The cache answers only while it is being kept current. Reading it throws {@link IllegalStateException} before it is ready,
+ * while the client may not read its path, and after it has ended. It keeps answering while the client reconnects. A cache of
+ * {@link ObserveSpec#untilExact} is a snapshot, and stays readable once it is ready.
  */
 public final class ZnodeCache implements AutoCloseable {
     /**
@@ -68,7 +74,8 @@ public final class ZnodeCache implements AutoCloseable {
 
     private final ConcurrentSkipListMap<ZnodePath, Cached> znodes = new ConcurrentSkipListMap<>();
     private final CopyOnWriteArrayList<CacheSubscription> listeners = new CopyOnWriteArrayList<>();
-    private final Sinks.One<ZnodeCache> ready = Sinks.one();
+    private final ObserveSpec spec;
+    private final CopyState state;
     private final Disposable source;
 
     /**
@@ -79,48 +86,83 @@ public final class ZnodeCache implements AutoCloseable {
 
     private boolean reloading;
     private volatile Zxid zxid = Zxid.ZERO;
+    private volatile boolean loaded;
     private volatile boolean closed;
     private volatile @Nullable Throwable failure;
 
     /** @param events an observation, whose signals must be serialized */
-    ZnodeCache(Flux<TreeEvent> events) {
-        source = events.subscribe(this::onEvent, this::end, () -> end(null));
+    ZnodeCache(ObserveSpec spec, ClientAccess access, Flux<TreeEvent> events) {
+        String name = "the cache of " + spec.path();
+        this.spec = spec;
+        this.state = new CopyState(name, access);
+        this.source = events.doOnNext(this::onEvent)
+                .ofType(TreeEvent.Exact.class) // only a complete load resets the backoff
+                .doOnError(this::onFailure)
+                .retryWhen(Retries.of(name)
+                        .maxBackoff(ReadableObservation.CHECK_INTERVAL)
+                        .filter(this::reloadsAfter))
+                .subscribe(null, this::onEnded, this::onCompleted);
+    }
+
+    /** Only a missing access is awaited during the first load; {@link #ready} reports any other failure. */
+    private boolean reloadsAfter(Throwable why) {
+        boolean refused = why instanceof RefusedException refusal && refusal.code() == ErrorCode.NO_AUTH;
+        boolean passes = Retries.isTransient(why) || why instanceof SubscriberStalledException;
+        return !spec.endsAtExact() && (refused || loaded && passes);
     }
 
     /**
-     * Creates a cache that reloads after a transient failure and logs any other, because a caller of {@link #get}
-     * notices neither. The first load is not retried: {@link #ready} reports its failure.
+     * Emits this cache once it has loaded the full state. Fails while access is refused, and after a failure or the client's end
+     * has ended the cache. Completes empty if the cache is closed.
      */
-    static ZnodeCache following(ZnodePath path, Flux<TreeEvent> observation) {
-        AtomicBoolean loaded = new AtomicBoolean();
-        return new ZnodeCache(observation
-                .doOnNext(event -> {
-                    if (event instanceof TreeEvent.Exact) {
-                        loaded.set(true);
-                    }
-                })
-                .retryWhen(Retries.of("the cache of " + path)
-                        .filter(why -> loaded.get()
-                                && (Retries.isTransient(why) || why instanceof SubscriberStalledException)))
-                .doOnError(why -> LOG.warn("the cache of {} is no longer updated: {}", path, String.valueOf(why))));
-    }
-
-    /** Emits this cache once it has loaded the full state. Fails if a failure has ended the cache, even after that. */
     public Mono<ZnodeCache> ready() {
-        return Mono.defer(() -> {
-            Throwable why = failure;
-            return why == null ? FatalErrors.guard(ready.asMono()) : Mono.error(why);
-        });
+        return Mono.defer(() -> isSnapshot() ? Mono.just(this) : state.ready(this));
     }
 
-    /** Returns the cached znode, or null if it does not exist. */
+    /**
+     * Returns the cached znode. Returns null if it does not exist, or if it lies below the cache's path and an ACL hides it.
+     *
+     * @throws IllegalArgumentException if the cache's spec does not cover the path
+     * @throws IllegalStateException if the cache is not being kept current
+     */
     public @Nullable Cached get(String path) {
-        return znodes.get(ZnodePath.of(path));
+        ZnodePath wanted = ZnodePath.of(path);
+        requireCurrent();
+        Cached found = znodes.get(wanted);
+        if (found == null && !covers(wanted)) {
+            throw new IllegalArgumentException("the cache of " + spec.path() + " does not cover " + path
+                    + ". Pass a full path within its subtree and depth, or widen its ObserveSpec");
+        }
+        return found;
     }
 
-    /** All znodes, in the order of their paths: a live, read-only view. */
+    private boolean covers(ZnodePath path) {
+        Integer depth = spec.depth();
+        return spec.path().contains(path) && (depth == null || levelOf(path) - levelOf(spec.path()) <= depth);
+    }
+
+    private static long levelOf(ZnodePath path) {
+        return path.isRoot() ? 0 : path.value().chars().filter(c -> c == '/').count();
+    }
+
+    /**
+     * All znodes, in the order of their paths: a live, read-only view.
+     *
+     * @throws IllegalStateException if the cache is not being kept current; so does every later use of the view
+     */
     public SortedMap<ZnodePath, Cached> znodes() {
-        return Collections.unmodifiableSortedMap(znodes);
+        requireCurrent();
+        return new GuardedMap<>(znodes, this::requireCurrent);
+    }
+
+    private void requireCurrent() {
+        if (!isSnapshot()) {
+            state.requireCurrent();
+        }
+    }
+
+    private boolean isSnapshot() {
+        return spec.endsAtExact() && loaded;
     }
 
     /** The zxid up to which the cache is known to be current; zero until it is ready. */
@@ -130,7 +172,8 @@ public final class ZnodeCache implements AutoCloseable {
 
     /**
      * Streams changes to this cache from now on. A slow subscriber gets one merged change per znode, and none for a
-     * znode that was created and deleted again. Completes when the cache is closed. Emitted on the client's event loop
+     * znode that was created and deleted again. The changes of the first load are held back until the cache is ready. Completes when the cache is closed, and fails if the
+     * client may not read the cache's path. Emitted on the client's event loop
      * or on a requesting thread.
      */
     public Flux<Change> changes() {
@@ -142,17 +185,40 @@ public final class ZnodeCache implements AutoCloseable {
                 actual.onSubscribe(listener);
                 if (closed) {
                     listener.end(failure);
+                    listener.begin();
+                } else {
+                    ready().doOnError(listener::end).onErrorComplete().subscribe(null, null, listener::begin);
                 }
-                listener.begin();
             }
         };
     }
 
-    /** Ends the observation; the contents remain readable. */
+    /** Ends the observation. */
     @Override
     public void close() {
         source.dispose();
-        end(null);
+        state.onEnded(null);
+        endChanges(null);
+    }
+
+    private void onFailure(Throwable why) {
+        state.onFailure(why);
+        if (Permissions.isDenied(why)) {
+            listeners.forEach(listener -> listener.end(why));
+        }
+    }
+
+    private void onEnded(Throwable why) {
+        if (!spec.endsAtExact()) {
+            LOG.warn("the cache of {} is no longer updated: {}", spec.path(), String.valueOf(why));
+        }
+        state.onEnded(why);
+        endChanges(why);
+    }
+
+    private void onCompleted() {
+        state.onClientClosed();
+        endChanges(null);
     }
 
     private void onEvent(TreeEvent event) {
@@ -180,7 +246,8 @@ public final class ZnodeCache implements AutoCloseable {
             removeSkippedZnodes(null);
             reloading = false;
             zxid = event.zxid();
-            ready.tryEmitValue(this);
+            loaded = true;
+            state.onLoaded();
         }
     }
 
@@ -208,17 +275,12 @@ public final class ZnodeCache implements AutoCloseable {
         }
     }
 
-    private void end(@Nullable Throwable why) {
+    private void endChanges(@Nullable Throwable why) {
         if (closed) {
             return; // already ended, e.g. close() after a failure
         }
         failure = why;
         closed = true;
-        if (why == null) {
-            ready.tryEmitEmpty();
-        } else {
-            ready.tryEmitError(why);
-        }
         listeners.forEach(listener -> listener.end(why));
     }
 }

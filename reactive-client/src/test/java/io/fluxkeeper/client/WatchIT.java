@@ -18,6 +18,7 @@ import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ClientRequest.CloseSession;
 import io.fluxkeeper.core.protocol.ClientRequest.EnsembleStatus;
+import io.fluxkeeper.core.protocol.ClientRequest.Exists;
 import io.fluxkeeper.core.protocol.ClientRequest.GetData;
 import io.fluxkeeper.core.protocol.ClientRequest.Observe;
 import io.fluxkeeper.core.protocol.ClientRequest.OpenSession;
@@ -303,6 +304,7 @@ class WatchIT {
             TestServer.Received<Observe> first = server.expect(Observe.class);
             first.send(new WatchItem.Reset(zxid(5)));
             first.send(new WatchItem.Exact(zxid(5)));
+            server.expect(Exists.class).reply(new ServerReply.Existence(zxid(5), null));
             cache.ready().block(SOON);
 
             first.refuse(refused(ErrorCode.SUBSCRIBER_STALLED, 5));

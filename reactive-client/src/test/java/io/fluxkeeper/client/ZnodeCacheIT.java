@@ -2,6 +2,7 @@ package io.fluxkeeper.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.support.ClientAccess;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
@@ -20,7 +21,7 @@ import reactor.test.StepVerifier;
 /** Tests the contents of a cached subtree and the change events that the cache emits. */
 class ZnodeCacheIT {
     private final Sinks.Many<TreeEvent> events = Sinks.many().unicast().onBackpressureBuffer();
-    private final ZnodeCache cache = new ZnodeCache(events.asFlux());
+    private final ZnodeCache cache = new ZnodeCache(ObserveSpec.subtree("/"), new ClientAccess(), events.asFlux());
 
     @Test
     void holdsTheInitialStateAndEveryLaterChange() {

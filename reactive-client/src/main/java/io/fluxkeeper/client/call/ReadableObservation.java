@@ -24,10 +24,12 @@ public final class ReadableObservation {
 
     private final ObserveSpec spec;
     private final Function<String, Mono<?>> exists;
+    private final boolean confirmsDeletion;
     private volatile boolean visible;
     private volatile @Nullable Throwable denial;
 
-    private ReadableObservation(ObserveSpec spec, Function<String, Mono<?>> exists) {
+    private ReadableObservation(ObserveSpec spec, Function<String, Mono<?>> exists, boolean confirmsDeletion) {
+        this.confirmsDeletion = confirmsDeletion;
         this.spec = spec;
         this.exists = exists;
     }
@@ -35,8 +37,14 @@ public final class ReadableObservation {
     /** Observes with the two calls of one client, and restarts with a reset after a transient failure. */
     public static Flux<TreeEvent> of(
             ObserveSpec spec, Function<ObserveSpec, Flux<TreeEvent>> observe, Function<String, Mono<?>> exists) {
-        return Flux.defer(() -> new ReadableObservation(spec, exists).events(observe.apply(spec)))
+        return Flux.defer(() -> new ReadableObservation(spec, exists, false).events(observe.apply(spec)))
                 .retryWhen(Retries.of("an observation of " + spec.path()));
+    }
+
+    /** Like {@link #of}, but does not restart, and emits a deletion of the observed znode only after the read. */
+    public static Flux<TreeEvent> confirmed(
+            ObserveSpec spec, Function<ObserveSpec, Flux<TreeEvent>> observe, Function<String, Mono<?>> exists) {
+        return Flux.defer(() -> new ReadableObservation(spec, exists, true).events(observe.apply(spec)));
     }
 
     private Flux<TreeEvent> events(Flux<TreeEvent> observation) {
@@ -59,7 +67,9 @@ public final class ReadableObservation {
             return check().thenReturn(event);
         } else if (event instanceof TreeEvent.OfZnode znode && znode.path().equals(spec.path())) {
             visible = !(event instanceof TreeEvent.Changed changed && changed.type() == EventType.DELETED);
-            if (!visible) {
+            if (!visible && confirmsDeletion) {
+                return check().thenReturn(event);
+            } else if (!visible) {
                 // A deletion may end an ownership, so it must not wait for the read.
                 return Mono.just(event).concatWith(check().then(Mono.empty()));
             }

@@ -16,6 +16,7 @@ import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.NameLookup;
 import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.StreamErrors;
+import io.fluxkeeper.client.support.ClientAccess;
 import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.RecipeChannel;
@@ -108,6 +109,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     private final boolean readOnly;
 
     private final SessionEvents events = new SessionEvents();
+    private final ClientAccess access = new ClientAccess();
 
     /** Completes when the client terminates, before its pending calls fail. */
     private final Sinks.Empty<Void> ending = Sinks.empty();
@@ -358,6 +360,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         return attacher.refusal();
     }
 
+    /** Thread-safe. */
+    public ClientAccess access() {
+        return access;
+    }
+
     /** Emits an event for the current session, and then one whenever a session opens or is lost. Thread-safe. */
     public Flux<SessionEvent> events() {
         return events.events();
@@ -475,7 +482,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     @Override
     public boolean onPermanentFailure() {
         boolean keepRetrying = opening == null;
-        failOpening(notReachable(" accepts this client"));
+        NotReachableException rejected = notReachable(" accepts this client");
+        access.onLost(rejected);
+        failOpening(rejected);
         return keepRetrying;
     }
 
@@ -555,6 +564,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
             return;
         }
         link = attached;
+        access.onAccepted();
         if (readOnly) {
             atLeast = null; // any stale state will do, also an older one than the last peer had
         } else {
@@ -641,14 +651,15 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     }
 
     /**
-     * Fails the calls and new watches that are waiting for a connection, so that their callers see the authentication
-     * error instead of a timeout. Does nothing while the session's lease is still valid. The client keeps reconnecting,
+     * Suspends the local copies. Once the session's lease has run out, also fails the calls and new watches that are waiting
+     * for a connection, so that their callers see the authentication error instead of a timeout. The client keeps reconnecting,
      * because an operator may restore the user's account. Established watches then resume.
      */
     @Override
     public void onCredentialsRejected(ServerReply.Refused refused) {
+        Supplier<Throwable> why = () -> ErrorResponses.exceptionOf(refused, 0);
+        access.onLost(why.get());
         if (heartbeats.leaseLeft(null).isZero() && !closing) {
-            Supplier<Throwable> why = () -> ErrorResponses.exceptionOf(refused, 0);
             writes.failQueued(why);
             reads.failAll(why);
             watches.all().stream().filter(watch -> !watch.hasBegun()).forEach(watch -> watch.end(why.get()));
@@ -779,6 +790,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         lagProbe.stop();
         initialSync.stop();
         states.enter(last); // before failing the calls, so that their callers see the final state
+        access.onLost(terminationError());
         states.complete();
         events.lost(last instanceof SessionState.Expired ? SessionEvent.Reason.EXPIRED : SessionEvent.Reason.CLOSED);
         events.complete();

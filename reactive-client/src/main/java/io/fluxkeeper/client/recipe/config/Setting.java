@@ -6,6 +6,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TypedZnode;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.CopyState;
 import io.fluxkeeper.client.support.ObservedData;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -126,12 +127,13 @@ public final class Setting<T> {
 
     /**
      * Returns a holder of the latest value emitted by {@link #values}, for synchronous code. Share one instance across
-     * the program, and use a {@linkplain io.fluxkeeper.client.FluxkeeperClientBuilder#lasting lasting} client.
+     * the program, and wait until it is {@link LiveValue#ready}.
      *
-     * @param initial the value to use until the first one has been read
+     * @param initial the value to use until the znode holds a valid one
      */
     public LiveValue<T> live(FluxkeeperClient client, T initial) {
-        return new LiveValue<>(initial, updates(client, false));
+        CopyState state = new CopyState("the setting " + path, ClientInternals.access(client));
+        return new LiveValue<>(initial, state, updates(client, false));
     }
 
     /**

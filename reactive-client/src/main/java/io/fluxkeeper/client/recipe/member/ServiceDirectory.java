@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.support.Arguments;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -84,7 +85,7 @@ public final class ServiceDirectory {
 
     /** Returns a load balancer over the instances of a service. Dispose of it when done. */
     public ServicePicker picker(FluxkeeperClient client, String service, Choice choice) {
-        return new ServicePicker(choice, instances(client, service));
+        return new ServicePicker(choice, ClientInternals.access(client), instances(client, service));
     }
 
     private String pathOf(String service) {

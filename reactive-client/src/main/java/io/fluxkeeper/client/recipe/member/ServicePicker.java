@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.member;
 
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.ClientAccess;
 import io.fluxkeeper.client.support.RandomSource;
 import java.util.Comparator;
 import java.util.List;
@@ -24,13 +25,16 @@ public final class ServicePicker implements Disposable {
     private final Sinks.Many<Signal<List<ServiceInstance>>> instances =
             Sinks.many().replay().latest();
 
+    private final ClientAccess access;
+    private final Sinks.One<ServiceInstance> disposal = Sinks.one();
     private final Disposable following;
     private final AtomicInteger turn = new AtomicInteger();
 
     /** The number of in-flight calls by instance id. Idle instances have no entry. */
     private final Map<String, Integer> load = new ConcurrentHashMap<>();
 
-    ServicePicker(Choice choice, Flux<List<ServiceInstance>> source) {
+    ServicePicker(Choice choice, ClientAccess access, Flux<List<ServiceInstance>> source) {
+        this.access = access;
         this.choice = choice;
         this.following = source.map(Signal::next)
                 .doOnError(failure -> instances.tryEmitNext(Signal.error(failure)))
@@ -40,9 +44,13 @@ public final class ServicePicker implements Disposable {
 
     /**
      * Picks an instance. If no instance is available, waits indefinitely, so the caller should apply a {@code timeout}.
-     * Completes empty once this picker is disposed. Fails while the client may not read the service.
+     * Fails while the client may not read the service, after the client has ended, and once this picker is disposed.
      */
     public Mono<ServiceInstance> pick() {
+        return Mono.firstWithSignal(disposal.asMono(), access.loss(), pickAvailable());
+    }
+
+    private Mono<ServiceInstance> pickAvailable() {
         return instances
                 .asFlux()
                 .<List<ServiceInstance>>dematerialize()
@@ -77,7 +85,8 @@ public final class ServicePicker implements Disposable {
     @Override
     public void dispose() {
         following.dispose();
-        instances.tryEmitComplete();
+        disposal.tryEmitError(new IllegalStateException(
+                "the service picker is disposed, so its instances are not up to date. Create another picker"));
     }
 
     @Override

@@ -63,11 +63,11 @@ class SettingsTest {
     }
 
     @Test
-    void liveValueIsAvailableImmediatelyAndTracksChanges() {
+    void liveValueTracksChangesUntilItIsClosed() {
         FluxkeeperClient client = fluxkeeper.client();
         Setting<Integer> setting = Setting.of("/live/pace", Integer.class);
 
-        LiveValue<Integer> pace = setting.live(client, 7);
+        LiveValue<Integer> pace = setting.live(client, 7).ready().block(SOON);
         assertThat(pace.get()).isEqualTo(7);
         setting.set(client, 8).block(SOON);
         await().until(() -> pace.get() == 8);
@@ -77,7 +77,7 @@ class SettingsTest {
         pace.close();
         setting.set(client, 10).block(SOON);
 
-        assertThat(pace.get()).isEqualTo(9);
+        assertThatThrownBy(pace::get).hasMessageContaining("/live/pace is closed");
     }
 
     @Test

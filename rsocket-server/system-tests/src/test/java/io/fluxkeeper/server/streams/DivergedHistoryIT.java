@@ -141,6 +141,14 @@ class DivergedHistoryIT {
         return state;
     }
 
+    private static boolean hasState(ZnodeCache cache, Map<String, String> state) {
+        try {
+            return stateOf(cache).equals(state);
+        } catch (IllegalStateException ended) {
+            return false; // the next poll finds its failure
+        }
+    }
+
     private Map<String, String> trueState() {
         FluxkeeperClient reader = builder().connect().block(SOON);
         ZnodeCache fresh = reader.cache(ObserveSpec.subtree("/a").includingData());
@@ -182,8 +190,7 @@ class DivergedHistoryIT {
         awaitAll(
                 "each cache has the state there is, or has failed",
                 () -> caches.stream()
-                        .allMatch(cache ->
-                                stateOf(cache).equals(state) || failureOf(cache) instanceof FluxkeeperException));
+                        .allMatch(cache -> failureOf(cache) instanceof FluxkeeperException || hasState(cache, state)));
         awaitAll("each watch was told", () -> ended.size() == 2 * OF_EACH_KIND);
         assertThat(ended.values()).allSatisfy(failure -> assertThat(failure).isInstanceOf(FluxkeeperException.class));
         assertThat(caches.stream().filter(cache -> failureOf(cache) != null).count())

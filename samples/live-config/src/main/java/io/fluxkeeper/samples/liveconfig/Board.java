@@ -11,6 +11,7 @@ import io.fluxkeeper.client.recipe.config.Setting;
 import io.fluxkeeper.client.recipe.member.Group;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
@@ -101,7 +102,8 @@ final class Board implements AutoCloseable {
                 () -> client.cache(spec),
                 cache -> Flux.merge(cache.ready(), cache.changes())
                         .onBackpressureLatest()
-                        .map(changed -> state -> state.withEntries(cache.znodes())),
+                        .map(changed -> List.copyOf(cache.znodes().values())) // fails here, where it is retried
+                        .map(znodes -> state -> state.withEntries(znodes)),
                 ZnodeCache::close);
     }
 

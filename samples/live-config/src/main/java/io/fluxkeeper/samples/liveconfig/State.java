@@ -8,7 +8,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,10 +77,10 @@ record State(
      */
     record Peer(int number, String address, boolean up, String role, boolean ours) {}
 
-    State withEntries(SortedMap<ZnodePath, Cached> znodes) {
+    State withEntries(List<Cached> znodes) {
         List<Entry> shown = new ArrayList<>();
         int all = 0;
-        for (Cached znode : znodes.values()) {
+        for (Cached znode : znodes) {
             if (isEntry(znode) && ++all <= ENTRIES_MAX) {
                 shown.add(Entry.of(znode.path(), znode.stat(), znode.data()));
             }
