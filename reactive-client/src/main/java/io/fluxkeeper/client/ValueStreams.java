@@ -3,12 +3,12 @@ package io.fluxkeeper.client;
 import io.fluxkeeper.client.call.ReadableObservation;
 import io.fluxkeeper.client.support.ObservedData;
 import io.fluxkeeper.client.support.Permissions;
+import io.fluxkeeper.client.support.ValueComparison;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,7 +38,8 @@ record ValueStreams<T>(
                     .filter(stored::apply)
                     .concatMap(event -> valueOf(stored.znodes().get(path), started.getAndSet(true)), 0)
                     .distinctUntilChanged(
-                            value -> value, (last, next) -> Objects.deepEquals(last.orElse(null), next.orElse(null)));
+                            value -> value,
+                            (last, next) -> ValueComparison.isUnchanged(next.orElse(null), last.orElse(null)));
         });
     }
 
@@ -89,7 +90,8 @@ record ValueStreams<T>(
 
         /** Returns null if no value has changed. */
         @SuppressWarnings("ReferenceEquality")
-        @Nullable Map<String, T> after(SortedMap<ZnodePath, byte[]> znodes) {
+        @Nullable
+        Map<String, T> after(SortedMap<ZnodePath, byte[]> znodes) {
             Map<String, T> before = last == null ? Map.of() : last;
             Map<String, T> values = new LinkedHashMap<>();
             znodes.forEach((znode, data) -> {
@@ -102,7 +104,7 @@ record ValueStreams<T>(
                 }
             });
             decoded = znodes;
-            if (values.equals(last)) {
+            if (ValueComparison.isUnchanged(values, last)) {
                 return null;
             }
             last = Collections.unmodifiableMap(values);

@@ -65,7 +65,8 @@ class DiscoveryTest {
 
     @Test
     void anInstanceThatNoLookUpWouldFindFailsTheStart() {
-        assertThatThrownBy(() -> stage.start("fluxkeeper.discovery.instance-id=rack/7"))
+        assertThatThrownBy(() -> stage.start(
+                        "fluxkeeper.discovery.instance-port=8080", "fluxkeeper.discovery.instance-id=rack/7"))
                 .hasStackTraceContaining("single path segment, not \"rack/7\"");
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * compares arrays by identity, resolves the host of a URL, and does not tell which part differs.
  */
 @SuppressWarnings("ReferenceEquality") // a value's equals may be wrong for this purpose, or block
-final class ValueComparison {
+public final class ValueComparison {
     private final RoundTrip roundTrip;
 
     /** The objects that are equal to their copies, or are being compared. This ends the cycles of a graph. */
@@ -36,6 +36,16 @@ final class ValueComparison {
     ValueComparison(RoundTrip roundTrip, @Nullable Object erasedRoot) {
         this.roundTrip = roundTrip;
         this.erasedRoot = erasedRoot;
+    }
+
+    /** Whether a stream may skip a value. Its {@code equals} alone does not tell, because an entity's compares only the id. */
+    public static boolean isUnchanged(@Nullable Object value, @Nullable Object previous) {
+        try {
+            return Objects.deepEquals(value, previous)
+                    && new ValueComparison(new RoundTrip(JsonCodec.INSTANCE), null).compare(value, previous) == null;
+        } catch (IOException | IllegalArgumentException failingGetter) {
+            return false;
+        }
     }
 
     /** Returns null if the two are equal. */

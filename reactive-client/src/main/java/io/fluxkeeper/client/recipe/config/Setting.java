@@ -9,6 +9,7 @@ import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.support.CopyState;
 import io.fluxkeeper.client.support.ObservedData;
 import io.fluxkeeper.client.support.TypedCodec;
+import io.fluxkeeper.client.support.ValueComparison;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.reflect.Type;
 import java.util.Optional;
@@ -117,7 +118,7 @@ public final class Setting<T> {
     private Optional<T> readIfChanged(Supplier<T> reading, AtomicReference<@Nullable T> last) {
         try {
             T value = reading.get();
-            return value.equals(last.getAndSet(value)) ? Optional.empty() : Optional.of(value);
+            return ValueComparison.isUnchanged(value, last.getAndSet(value)) ? Optional.empty() : Optional.of(value);
         } catch (InvalidSettingException invalid) {
             last.set(null);
             onInvalid.accept(invalid);

@@ -11,10 +11,13 @@ import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.Tasks;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Every call that stores an object returns it equal, or refuses it. */
@@ -67,6 +70,41 @@ class StoredValuesTest {
             assertThat(ensemble.await(client.at("/order").exists())).isFalse();
             assertThat(ensemble.await(QUEUE.size(client))).isZero();
             ensemble.await(RUN.submit(client, List.of(GOOD)));
+        });
+    }
+
+    /** An entity, which is equal to any other version of itself. */
+    record Tenant(String id, int limit) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Tenant tenant && id.equals(tenant.id);
+        }
+
+        @Override
+        public int hashCode() {
+            return id.hashCode();
+        }
+    }
+
+    @Test
+    void aStreamShowsAChangeThatEqualsIgnores() {
+        simulate((ensemble, client) -> {
+            TypedZnode<Tenant> tenants = client.at("/tenants").as(Tenant.class);
+            TypedZnode<Tenant> acme = tenants.child("acme");
+            ensemble.await(acme.put(new Tenant("acme", 1)));
+            List<Integer> limits = new ArrayList<>();
+            Flux.merge(
+                            acme.values().map(Optional::orElseThrow),
+                            tenants.childValues().map(all -> all.get("acme")),
+                            Setting.of("/tenants/acme", Tenant.class).values(client))
+                    .subscribe(tenant -> limits.add(tenant.limit()));
+
+            for (int limit : List.of(1, 2, 2)) {
+                ensemble.await(acme.put(new Tenant("acme", limit)));
+                ensemble.runFor(Duration.ofSeconds(1));
+            }
+
+            assertThat(limits).containsExactly(1, 1, 1, 2, 2, 2);
         });
     }
 
