@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Limits the memory used by the partly received frames of all connections. Used by all event loops.
  *
  * <p>Frames are charged as their bytes arrive, so a length that is merely announced costs nothing. Beyond a share of the
- * budget, memory is scarce: a large frame is read on only when its whole length is reserved. A reserved frame needs no
+ * budget, memory is scarce: a large frame may grow only when its whole length is reserved. A reserved frame needs no
  * more memory to complete, so waiting cannot deadlock.
  *
  * <p><b>A slow frame never holds memory that a fast one needs.</b> A frame that keeps the peer waiting is demoted: it
@@ -33,6 +33,9 @@ public final class PartialFrameBudget {
 
     /** The size of a read without a reservation while memory is scarce. A waiting connection holds that much. */
     private static final int SCARCE_READ_BYTES = 2 << 10;
+
+    /** What one read can complete in the TLS handler, beyond its own size. */
+    private static final int TLS_RECORD_BYTES = 16 << 10;
 
     /** How often a large frame's progress is sampled. Counting samples keeps a pause of this process from counting. */
     private static final long SAMPLE_MILLIS = 100;
@@ -213,6 +216,7 @@ public final class PartialFrameBudget {
                 samplesWithoutProgress = 0;
                 moveTo(fast);
             }
+            boolean grown = buffer > bufferBytes;
             bufferBytes = buffer;
             frameBytes = length;
             receivedBytes = received;
@@ -224,13 +228,34 @@ public final class PartialFrameBudget {
             }
             if (isLarge()) {
                 sampleLater();
-                if (reservation == null && received < length && lane.isScarceWith(buffer - held)) {
-                    int capacity = channel.alloc().calculateNewCapacity(length + SCARCE_READ_BYTES, Integer.MAX_VALUE);
-                    long samplesLeft = isSlow() ? (long) samplesRead * (length - received) / received : 0;
-                    reservation = lane.reservations.request(samplesLeft, frame, capacity, this::onGranted);
+                if (reservation == null
+                        && received < length
+                        && lane.isScarceWith(buffer - held)
+                        && (grown || isFull())) {
+                    reserve();
                 }
             }
             settle();
+        }
+
+        /** Whether the next read may enlarge the buffer. Until then the frame is read on, which shows whether it is slow. */
+        private boolean isFull() {
+            int decrypted = channel.pipeline().get(SslHandler.class) == null ? 0 : TLS_RECORD_BYTES;
+            return receivedBytes + SCARCE_READ_BYTES + decrypted > bufferBytes;
+        }
+
+        private void reserve() {
+            // A waiting frame cannot be observed, so one that has been slow so far must not wait among the fast ones.
+            if (!isSlow() && (long) receivedBytes * PROGRESS_STEPS * SLOW_SAMPLES < (long) frameBytes * samplesRead) {
+                forgiven = true;
+                moveTo(slow);
+                if (!slow.isScarceWith(bufferBytes - held)) {
+                    return;
+                }
+            }
+            int capacity = channel.alloc().calculateNewCapacity(frameBytes + SCARCE_READ_BYTES, Integer.MAX_VALUE);
+            long samplesLeft = isSlow() ? (long) samplesRead * (frameBytes - receivedBytes) / receivedBytes : 0;
+            reservation = lane.reservations.request(samplesLeft, frame, capacity, this::onGranted);
         }
 
         private boolean isLarge() {

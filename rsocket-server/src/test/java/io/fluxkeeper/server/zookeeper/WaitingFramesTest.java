@@ -35,7 +35,9 @@ class WaitingFramesTest {
         boolean unreadResponses;
         int readsPerTick = Integer.MAX_VALUE;
         int readsLeft;
-        int burstReads;
+
+        /** Whether the bytes that are sent during a pause can be read at once after it. */
+        boolean buffersInSocket;
 
         Sender(int length, int sent) {
             channel.freezeTime();
@@ -46,9 +48,9 @@ class WaitingFramesTest {
 
         boolean read() {
             channel.runPendingTasks();
-            boolean reads =
-                    unsent.isReadable() && channel.config().isAutoRead() && (burstReads-- > 0 || readsLeft-- > 0);
+            boolean reads = unsent.isReadable() && channel.config().isAutoRead() && readsLeft > 0;
             if (reads) {
+                readsLeft--;
                 channel.writeInbound(unsent.readBytes(Math.min(READ, unsent.readableBytes())));
             }
             return reads;
@@ -84,7 +86,8 @@ class WaitingFramesTest {
     private void run(int ticks, Runnable beforeEachTick) {
         for (int tick = 0; tick < ticks; tick++) {
             beforeEachTick.run();
-            senders.forEach(sender -> sender.readsLeft = sender.readsPerTick);
+            senders.forEach(
+                    sender -> sender.readsLeft = sender.readsPerTick + (sender.buffersInSocket ? sender.readsLeft : 0));
             for (boolean busy = true; busy; ) {
                 busy = false;
                 for (Sender sender : senders) {
@@ -184,13 +187,25 @@ class WaitingFramesTest {
     private Sender slowSender(int burstBytes, int readsPerTick) {
         Sender sender = new Sender(FRAME, FRAME);
         sender.readsPerTick = readsPerTick;
-        sender.burstReads = burstBytes / READ;
+        sender.readsLeft = burstBytes / READ;
+        sender.buffersInSocket = true;
         return sender;
     }
 
-    @ParameterizedTest(name = "{0} senders a second with bursts of {1} bytes, then {2} reads per tick")
-    @CsvSource({"10, 0, 4", "40, 0, 4", "100, 0, 1", "10, 100000, 4", "10, 100000, 0", "10, 0, 8"})
-    void slowSendersThatKeepArrivingDoNotDelayAFastOne(int perSecond, int burstBytes, int readsPerTick) {
+    @ParameterizedTest(name = "{0} senders at once and {1} a second, with bursts of {2} bytes and {3} reads per tick")
+    @CsvSource({
+        "0, 10, 0, 4",
+        "0, 40, 0, 4",
+        "0, 100, 0, 1",
+        "0, 10, 100000, 4",
+        "0, 10, 100000, 0",
+        "0, 10, 0, 8",
+        "60, 10, 0, 4",
+        "200, 20, 0, 1",
+        "14, 10, 70000, 1"
+    })
+    void slowSendersThatKeepArrivingDoNotDelayAFastOne(int atOnce, int perSecond, int burstBytes, int readsPerTick) {
+        IntStream.range(0, atOnce).forEach(each -> slowSender(burstBytes, readsPerTick));
         Runnable arrivals = () -> {
             senders.removeIf(sender -> !sender.closed.isEmpty() && !sender.channel.finishAndReleaseAll());
             IntStream.range(0, perSecond / 10).forEach(each -> slowSender(burstBytes, readsPerTick));
