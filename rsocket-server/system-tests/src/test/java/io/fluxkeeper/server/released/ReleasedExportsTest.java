@@ -39,7 +39,7 @@ class ReleasedExportsTest {
         String files = ReleasedPrograms.file("export-zookeeper").toString();
         // An export is a snapshot without a transaction log, which the import accepts only with this option.
         tools.run("import-zookeeper", new String[] {files, "--accept-loss", "--out", backup.toString()});
-        tools.run("restore", new String[] {backup.toString(), "--data", data.toString()});
+        tools.run("restore", new String[] {backup.toString(), "--clients-stopped", "--data", data.toString()});
 
         try (SinglePeerEnsemble peer = new SinglePeerEnsemble(data)) {
             assertExports(peer, "export --strict /app", ReleasedPrograms.file("export-acl.jsonl"));
