@@ -16,6 +16,8 @@ public final class Promises {
 
     /** The first and the last round at whose start a peer is known to have held its promise. */
     private record Held(long first, long last) {
+        static final Held NEVER = new Held(0, -1);
+
         boolean covers(long round) {
             return first <= round && round <= last;
         }
@@ -53,7 +55,7 @@ public final class Promises {
     }
 
     private boolean isHeldByQuorum(long round) {
-        return isQuorum(voter -> held.get(voter) instanceof Held promise && promise.covers(round));
+        return isQuorum(voter -> held.getOrDefault(voter, Held.NEVER).covers(round));
     }
 
     private boolean isQuorum(Predicate<PeerId> others) {

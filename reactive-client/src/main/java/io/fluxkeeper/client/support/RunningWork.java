@@ -126,9 +126,10 @@ public final class RunningWork {
             SUBSCRIBED.decrementAndGet();
         }
         RunningCode.forEach(code -> {
-            if (encloses(code.owner())
-                    && !(completed && (code.isOnThisThread() ? code.isCall() : code.isAnonymous()))
-                    && resource.hold() instanceof Disposable hold) {
+            boolean awaited = encloses(code.owner())
+                    && !(completed && (code.isOnThisThread() ? code.isCall() : code.isAnonymous()));
+            Disposable hold = awaited ? resource.hold() : null;
+            if (hold != null) {
                 run(null, () -> code.reportIfStuck(resource));
                 code.atReturn(() -> run(outer, hold::dispose));
             }
@@ -221,7 +222,8 @@ public final class RunningWork {
                 run(work, () -> WorkThreads.run(work.context, task));
             }
         } catch (LinkageError | VirtualMachineError fatal) {
-            if (running.owner() instanceof RunningWork broken) {
+            RunningWork broken = running.owner();
+            if (broken != null) {
                 broken.fail(fatal);
             }
             throw fatal; // the application's handler for uncaught exceptions may want to exit

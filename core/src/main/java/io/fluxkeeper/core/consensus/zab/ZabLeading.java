@@ -199,7 +199,8 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole, Synch
     @Override
     public void onPong(PeerId from, ZabMessage.Pong pong) {
         answered(from, pong.session(), pong.round(), pong.diskLow());
-        if (!discovery.isDone() && follower(from) instanceof ZabFollower follower) {
+        ZabFollower follower = discovery.isDone() ? null : follower(from);
+        if (follower != null) {
             discovery.answered(follower);
         }
     }

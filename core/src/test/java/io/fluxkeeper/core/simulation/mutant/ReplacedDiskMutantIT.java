@@ -18,7 +18,7 @@ class ReplacedDiskMutantIT {
             Mutant.REPLICA,
             "consensus/Promises",
             "return first <= round && round <= last;",
-            "return true;");
+            "return first > 0;");
 
     @ParameterizedTest
     @EnumSource

@@ -215,7 +215,10 @@ class LargeValuesIT {
     void maximumValueSizeIsConfiguredPerPort() throws Exception {
         Path limits = Files.writeString(
                 directory.resolve("limits.yaml"),
-                "{limits: {requestBytesMax: 11MiB}, zookeeper: {requestBytesMax: 50MiB}}");
+                // On a busy machine, an entry of this size must not cause an election, which would cut the ZooKeeper
+                // client off.
+                "{limits: {requestBytesMax: 11MiB}, zookeeper: {requestBytesMax: 50MiB}, replica: {readWait: 1m},"
+                        + " timing: {syncTicks: 1200, initTicks: 1200, diskStallTicks: 1200}}");
         List<Integer> ports = TestPorts.take(3);
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory, "--config", limits.toString())) {
             ensemble.peer(1).start();

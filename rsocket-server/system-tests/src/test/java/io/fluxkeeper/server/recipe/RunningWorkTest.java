@@ -243,7 +243,7 @@ class RunningWorkTest {
                 for (int i = 0; i < Schedulers.DEFAULT_POOL_SIZE; i++) {
                     Schedulers.parallel().schedule(() -> {
                         while (!computed.isDone()) {
-                            Thread.yield();
+                            Thread.onSpinWait();
                         }
                     });
                 }
