@@ -1,11 +1,15 @@
 package io.fluxkeeper.spring;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperConnection;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.UserAccounts;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.spring.config.LiveProperties;
@@ -15,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -25,13 +30,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /** Tests the precedence of imports, their documents and empty znodes, and how they fail. */
@@ -209,7 +217,7 @@ class ImportRulesTest {
     }
 
     @Test
-    void forbiddenImportKeepsTheValuesAndFailsStartup(CapturedOutput log) {
+    void aForbiddenImportFailsStartupAndItsLivePropertiesUntilItIsReadable(CapturedOutput log) {
         stage.put("/secret/menu/name", "first");
         LiveProperties<Menu> menu = start(IMPORT + "/secret");
 
@@ -223,7 +231,89 @@ class ImportRulesTest {
         assertThatThrownBy(() -> start(IMPORT + "/secret"))
                 .isInstanceOf(SetupException.class)
                 .hasMessageContaining("READ");
+        assertThatThrownBy(menu::get).hasMessageContainingAll("LiveProperties<Menu>", "NO_AUTH", "grants READ");
+
+        stage.client.at("/secret").setAcl(List.of(Acl.OPEN)).block();
+        awaitName(menu, "first");
+    }
+
+    private static void awaitName(LiveProperties<Menu> menu, String name) {
+        eventually(() -> assertThatCode(menu::get).doesNotThrowAnyException());
+        assertThat(menu.get().name()).isEqualTo(name);
+    }
+
+    @Test
+    void aHiddenZnodeFailsOnlyTheLivePropertiesThatItDefines() {
+        List<Acl> unreadable = List.of(new Acl(Acl.ADMIN, Identity.ANYONE));
+        stage.put("/partly/menu/name", "first");
+        stage.put("/partly/other", "1");
+        ApplicationContext application = stage.start(Cafe.class, IMPORT + "/partly");
+        LiveProperties<Menu> menu = application.getBean(Cafe.class).menu();
+
+        stage.client.at("/partly/other").setAcl(unreadable).block();
+        eventually(
+                () -> assertThat(application.getBean(PropertiesRebinder.class).invalidCount())
+                        .isOne());
         assertThat(menu.get().name()).isEqualTo("first");
+
+        stage.client.at("/partly/menu/name").setAcl(unreadable).block();
+        eventually(() -> assertThatThrownBy(menu::get).hasMessageContaining("an ACL hides /partly/menu/name"));
+
+        stage.client.at("/partly/menu/name").setAcl(List.of(Acl.OPEN)).block();
+        awaitName(menu, "first");
+    }
+
+    @EnableConfigurationProperties(Menu.class)
+    record ClosingCafe(LiveProperties<Menu> menu) implements DisposableBean {
+        static final List<String> READ_AT_THE_END = new CopyOnWriteArrayList<>();
+
+        @Override
+        public void destroy() {
+            READ_AT_THE_END.add(menu.get().name());
+        }
+    }
+
+    @Test
+    void livePropertiesServeDestroyMethodsAndEndWithTheContext() {
+        stage.put("/closing/menu/name", "last");
+        ConfigurableApplicationContext application = stage.start(ClosingCafe.class, IMPORT + "/closing");
+        LiveProperties<Menu> menu = application.getBean(ClosingCafe.class).menu();
+
+        application.close();
+
+        assertThat(ClosingCafe.READ_AT_THE_END).containsExactly("last");
+        assertThatThrownBy(menu::get).hasMessageContaining("context is closed");
+    }
+
+    @Test
+    void livePropertiesAndLookUpsFailWhileTheUserIsRemoved() throws IOException {
+        try (FluxkeeperConnection operator = stage.openAsOperator()) {
+            UserAccounts users = operator.client().admin().users();
+            users.add("cafe", "secret").block(SOON);
+            stage.put("/revoked/menu/name", "first");
+            ApplicationContext application = stage.start(
+                    Cafe.class, IMPORT + "/revoked", "fluxkeeper.username=cafe", "fluxkeeper.password=secret");
+            LiveProperties<Menu> menu = application.getBean(Cafe.class).menu();
+            DiscoveryClient discovery = application.getBean(DiscoveryClient.class);
+            assertThat(discovery.getInstances("billing")).isEmpty();
+
+            users.remove("cafe").block(SOON);
+            eventually(() -> assertThatThrownBy(menu::get).hasMessageContainingAll("NO_AUTH", "credentials"));
+            assertThatThrownBy(() -> discovery.getInstances("billing")).hasMessageContaining("NO_AUTH");
+
+            users.add("cafe", "secret").block(SOON);
+            awaitName(menu, "first");
+        }
+    }
+
+    @Test
+    void livePropertiesEndWithTheClient() {
+        stage.put("/ended/menu/name", "last");
+        ApplicationContext application = stage.start(Cafe.class, IMPORT + "/ended");
+
+        application.getBean(FluxkeeperClient.class).close().block();
+
+        assertThatThrownBy(application.getBean(Cafe.class).menu()::get).hasMessageContaining("the client is closed");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperConnection;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.EmbeddedEnsemble;
@@ -15,6 +16,8 @@ import io.fluxkeeper.spring.discovery.FluxkeeperDiscoveryAutoConfiguration;
 import io.fluxkeeper.spring.integration.FluxkeeperIntegrationAutoConfiguration;
 import io.fluxkeeper.spring.leader.FluxkeeperLeaderAutoConfiguration;
 import io.fluxkeeper.spring.shedlock.FluxkeeperShedLockAutoConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +99,14 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
                 .run(Stream.of(properties).map("--"::concat).toArray(String[]::new));
         applications.add(application);
         return application;
+    }
+
+    FluxkeeperConnection openAsOperator() throws IOException {
+        String token = Files.readString(ensemble.dataDirectory(PEER).resolve("operator.token"));
+        return FluxkeeperClient.builder()
+                .addresses(address())
+                .authenticate("super", token.strip())
+                .open();
     }
 
     void killService() {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.spring.config;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.spring.SetupException;
@@ -61,11 +62,15 @@ final class ImportFollower implements SmartLifecycle {
         Disposable.Composite all = Disposables.composite();
         for (ZnodePropertySource source : ZnodePropertySource.allOf(context.getEnvironment())) {
             latest.put(source.getName(), source);
+            if (source.isRead() || source.isStale()) {
+                follow(source);
+            }
             all.add(wantedVersions(source)
                     .publishOn(Schedulers.boundedElastic(), 1)
                     .subscribe(this::apply));
         }
         following = all;
+        rebinder.imports().setRunning(true);
     }
 
     /** Replacing an unknown wrapper would drop what it does, such as decryption. */
@@ -89,6 +94,7 @@ final class ImportFollower implements SmartLifecycle {
         Flux<ZnodePropertySource> versions = source.versions(
                         client,
                         unusable -> Mono.fromRunnable(() -> {
+                            rebinder.imports().onUnusable(source.getName(), unusable);
                             rebinder.importFailed(source.getName());
                             LOG.warn("Keeping the current values of {}: {}", source.getName(), unusable.getMessage());
                         }))
@@ -107,7 +113,14 @@ final class ImportFollower implements SmartLifecycle {
         return source.isRead() ? Flux.empty() : versions.take(1);
     }
 
+    private void follow(ZnodePropertySource read) {
+        if (refresh) {
+            rebinder.imports().onRead(read, ClientInternals.access(client));
+        }
+    }
+
     private void report(ZnodePropertySource read) {
+        follow(read);
         List<ZnodePath> kept = read.texts().kept();
         if (kept.isEmpty()) {
             rebinder.importRead(read.getName());
@@ -159,10 +172,17 @@ final class ImportFollower implements SmartLifecycle {
     @Override
     public void stop() {
         following.dispose();
+        rebinder.imports().setRunning(false);
     }
 
     @Override
     public boolean isRunning() {
         return !following.isDisposed();
+    }
+
+    /** Stops after the web server and the executors, whose requests and jobs read the properties to the end. */
+    @Override
+    public int getPhase() {
+        return 0;
     }
 }

@@ -18,11 +18,13 @@ public final class LiveProperties<T> implements Supplier<T> {
     private static final Logger LOG = LoggerFactory.getLogger(LiveProperties.class);
 
     private final Supplier<T> binding;
+    private final Runnable requireCurrent;
     private final Sinks.Many<T> values = Sinks.many().replay().latest();
     private volatile T value;
     private volatile boolean valid = true;
 
-    LiveProperties(T first, Supplier<T> binding) {
+    LiveProperties(T first, Supplier<T> binding, Runnable requireCurrent) {
+        this.requireCurrent = requireCurrent;
         this.binding = binding;
         value = first;
         values.tryEmitNext(first);
@@ -30,7 +32,7 @@ public final class LiveProperties<T> implements Supplier<T> {
 
     /** Returns properties that never change, for a test of the code that reads them. */
     public static <T> LiveProperties<T> of(T value) {
-        return new LiveProperties<>(value, () -> value);
+        return new LiveProperties<>(value, () -> value, () -> {});
     }
 
     /** Like {@link #of(Object)}, but each of the changes replaces the current object. */
@@ -44,15 +46,24 @@ public final class LiveProperties<T> implements Supplier<T> {
         return properties;
     }
 
-    /** Returns the current object without blocking. */
+    /**
+     * Returns the current object without blocking, also during an outage.
+     *
+     * @throws IllegalStateException while access to an import that has been read is refused, and after the client or the
+     *     application has ended
+     */
     @Override
     public T get() {
+        requireCurrent.run();
         return value;
     }
 
-    /** Streams the current object and then every distinct new one. A slow subscriber gets the latest. */
+    /** Streams the current object and then every distinct new one. A slow subscriber gets the latest. Fails at the start where {@link #get} throws. */
     public Flux<T> values() {
-        return values.asFlux().onBackpressureLatest().distinctUntilChanged();
+        return Flux.defer(() -> {
+            requireCurrent.run();
+            return values.asFlux().onBackpressureLatest().distinctUntilChanged();
+        });
     }
 
     boolean isValid() {

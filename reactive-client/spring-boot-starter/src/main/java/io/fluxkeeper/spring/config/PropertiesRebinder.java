@@ -6,9 +6,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
@@ -18,10 +20,11 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  * Holds one {@link LiveProperties} per type, and rebinds them with the converters and validators that Spring Boot uses
  * at startup.
  */
-public final class PropertiesRebinder implements ApplicationListener<ContextClosedEvent> {
+public final class PropertiesRebinder implements ApplicationListener<ContextClosedEvent>, DisposableBean {
     private final ConfigurableApplicationContext context;
     private final Map<Class<?>, LiveProperties<?>> live = new ConcurrentHashMap<>();
     private final Set<String> unusableImports = ConcurrentHashMap.newKeySet();
+    private final FollowedImports imports = new FollowedImports();
     private volatile boolean changedSinceStart;
 
     PropertiesRebinder(ConfigurableApplicationContext context) {
@@ -30,7 +33,9 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
 
     <T> LiveProperties<?> liveOf(Class<T> type) {
         String[] names = context.getBeanNamesForType(type);
-        if (names.length != 1 || context.findAnnotationOnBean(names[0], ConfigurationProperties.class) == null) {
+        ConfigurationProperties annotation =
+                names.length == 1 ? context.findAnnotationOnBean(names[0], ConfigurationProperties.class) : null;
+        if (annotation == null) {
             throw new SetupException(
                     "LiveProperties<" + type.getName()
                             + "> needs exactly one @ConfigurationProperties bean of that type",
@@ -39,8 +44,12 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
         }
         T first = context.getBean(names[0], type);
         Supplier<?> binding = bindingOf(names[0], type);
-        LiveProperties<?> properties =
-                live.computeIfAbsent(type, key -> new LiveProperties<>(first, () -> type.cast(binding.get())));
+        String copy = "LiveProperties<" + type.getSimpleName() + ">";
+        ConfigurationPropertyName prefix = ConfigurationPropertyName.adapt(annotation.prefix(), '.');
+        LiveProperties<?> properties = live.computeIfAbsent(
+                type,
+                key -> new LiveProperties<>(
+                        first, () -> type.cast(binding.get()), () -> imports.requireCurrent(copy, prefix)));
         if (changedSinceStart) { // a lazy bean may request the properties after they have changed
             properties.rebind();
         }
@@ -72,6 +81,10 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
         live.values().forEach(LiveProperties::rebind);
     }
 
+    FollowedImports imports() {
+        return imports;
+    }
+
     void importFailed(String name) {
         unusableImports.add(name);
     }
@@ -100,5 +113,11 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
         if (event.getApplicationContext().equals(context)) {
             live.values().forEach(LiveProperties::end);
         }
+    }
+
+    /** Runs after the destroy methods of the beans into which {@link LiveProperties} are injected. */
+    @Override
+    public void destroy() {
+        imports.close();
     }
 }

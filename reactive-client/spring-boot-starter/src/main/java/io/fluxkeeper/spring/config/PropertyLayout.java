@@ -68,6 +68,14 @@ final class PropertyLayout {
                 .collect(Collectors.toSet());
     }
 
+    /** Returns the name at and below which a znode below {@code top} defines properties; empty for a document. */
+    static ConfigurationPropertyName scopeOf(ImportedPath imported, ZnodePath top, ZnodePath znode) {
+        String name = znode.value().substring(nameStart(top));
+        return formatOfChild(imported.settings, name) == null
+                ? relaxed(name.replace('/', '.'))
+                : ConfigurationPropertyName.EMPTY;
+    }
+
     private static int nameStart(ZnodePath top) {
         return top.isRoot() ? 1 : top.value().length() + 1;
     }

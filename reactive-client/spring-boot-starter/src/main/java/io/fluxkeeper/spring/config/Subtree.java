@@ -38,7 +38,7 @@ final class Subtree {
 
     record Snapshot(Zxid zxid, Map<ZnodePath, String> texts) {}
 
-    private Subtree(ZnodePath path) {
+    Subtree(ZnodePath path) {
         this.path = path;
     }
 
@@ -52,7 +52,8 @@ final class Subtree {
      * Applies the event and returns a snapshot of the subtree. Returns null if the local copy is not consistent yet,
      * because the full state is still arriving or the transaction has more events.
      */
-    private @Nullable Snapshot after(TreeEvent event) {
+    @Nullable
+    Snapshot after(TreeEvent event) {
         if (event instanceof TreeEvent.OfZnode znode) {
             apply(znode);
         } else if (event instanceof TreeEvent.Reset) {
@@ -84,6 +85,10 @@ final class Subtree {
         if (stat == null) {
             texts.remove(znode.path());
             directories.remove(znode.path());
+        } else if (znode.data() == null && stat.dataLength() > 0) { // a stream omits a lost value
+            throw new SetupException(
+                    "The data of " + znode.path() + " is damaged, and no reachable peer has a copy",
+                    "Write the value again, or delete the znode.");
         } else {
             texts.put(znode.path(), znode.data() == null ? "" : znode.text());
             directories.add(Objects.requireNonNullElse(znode.path().parent(), path));

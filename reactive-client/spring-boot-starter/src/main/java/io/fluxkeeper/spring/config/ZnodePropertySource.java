@@ -6,6 +6,7 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.spring.SetupException;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -120,6 +121,18 @@ public final class ZnodePropertySource extends MapPropertySource {
     /** Whether a znode of its own, rather than a document, defines a property below this name. */
     boolean hasZnodesBelow(ConfigurationPropertyName name) {
         return directories.get().contains(name);
+    }
+
+    /** The znodes that keep their last text because an ACL hides them, by {@link PropertyLayout#scopeOf}. */
+    Map<ConfigurationPropertyName, ZnodePath> hiddenProperties() {
+        Map<ConfigurationPropertyName, ZnodePath> hidden = new HashMap<>();
+        for (ZnodePath znode : texts.kept()) {
+            ZnodePath top = texts.byPath().keySet().iterator().next();
+            if (!znode.equals(top)) { // the imported znode is kept only if it is invalid
+                hidden.put(PropertyLayout.scopeOf(imported, top, znode), znode);
+            }
+        }
+        return hidden;
     }
 
     ImportTexts texts() {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.spring.discovery;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.ObserveSpec;
@@ -21,7 +22,7 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Discovers the available instances of services. The first lookup of a service starts a watch that caches its
  * instances. Later lookups read that cache, so they send no request and still return the last known instances during an
- * outage.
+ * outage. They fail while the client's access is refused.
  */
 public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     /** The maximum number of watched services. Further services are read from the ensemble on each lookup. */
@@ -47,7 +48,10 @@ public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscover
 
     @Override
     public Flux<ServiceInstance> getInstances(String service) {
-        return properties.inTime(Flux.defer(() -> lists(service)).next()).flatMapIterable(instances -> instances);
+        Mono<List<ServiceInstance>> current = Mono.firstWithSignal(
+                ClientInternals.access(client).loss(),
+                Flux.defer(() -> lists(service)).next());
+        return properties.inTime(current).flatMapIterable(instances -> instances);
     }
 
     private Flux<List<ServiceInstance>> lists(String service) {
