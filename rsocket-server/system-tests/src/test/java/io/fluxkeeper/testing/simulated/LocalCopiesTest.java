@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,8 +71,9 @@ class LocalCopiesTest {
         }
 
         void assertFail(String... causeAndRemedy) {
-            for (Runnable read : List.<Runnable>of(live::get, () -> cache.get("/a"), cache::znodes, view::iterator)) {
-                assertThatIllegalStateException().isThrownBy(read::run).withMessageContainingAll(causeAndRemedy);
+            for (ThrowingCallable read : List.<ThrowingCallable>of(
+                    live::get, () -> cache.get("/a"), cache::znodes, () -> view.forEach(_ -> {}))) {
+                assertThatIllegalStateException().isThrownBy(read).withMessageContainingAll(causeAndRemedy);
             }
         }
     }

@@ -23,7 +23,7 @@ class NewClientTest {
     private static final Simulation THREE = Simulation.peers(3).seed(1);
     private static final long TIMEOUT_MAX = 59_000;
 
-    private interface FirstCall extends Function<FluxkeeperClient, Mono<Boolean>> {}
+    interface FirstCall extends Function<FluxkeeperClient, Mono<Boolean>> {}
 
     static Stream<Named<FirstCall>> firstCalls() {
         return Stream.of(
