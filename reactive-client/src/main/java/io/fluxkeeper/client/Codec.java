@@ -20,8 +20,7 @@ public interface Codec {
     byte[] encode(Object value, Type type) throws IOException;
 
     /** Converts znode data to an instance of the type. If this method throws, the data is treated as invalid. */
-    @Nullable
-    Object decode(byte[] data, Type type) throws IOException;
+    @Nullable Object decode(byte[] data, Type type) throws IOException;
 
     /**
      * The default codec: JSON with the Jackson modules on the class path. It ignores unknown fields, and refuses to write a value that

@@ -90,8 +90,7 @@ record ValueStreams<T>(
 
         /** Returns null if no value has changed. */
         @SuppressWarnings("ReferenceEquality")
-        @Nullable
-        Map<String, T> after(SortedMap<ZnodePath, byte[]> znodes) {
+        @Nullable Map<String, T> after(SortedMap<ZnodePath, byte[]> znodes) {
             Map<String, T> before = last == null ? Map.of() : last;
             Map<String, T> values = new LinkedHashMap<>();
             znodes.forEach((znode, data) -> {

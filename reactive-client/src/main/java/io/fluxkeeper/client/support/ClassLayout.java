@@ -49,8 +49,7 @@ record ClassLayout(List<Part> parts, boolean isOpaque, boolean hasEquals) {
         }
 
         /** A getter may replace null with a default, which is then the value for the application and for JSON. */
-        @Nullable
-        Object of(Object owner) {
+        @Nullable Object of(Object owner) {
             try {
                 Object value = field.get(owner);
                 return value == null && getter != null ? getter.getValue(owner) : value;

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 record RoundTrip(CheckedCodec codec) {
     /** Reads the copy of a value as the given type. */
     private interface Reader {
-        @Nullable
-        Object read(Type type) throws IOException;
+        @Nullable Object read(Type type) throws IOException;
     }
 
     /** For a value that will be read as this type. */
@@ -89,8 +88,7 @@ record RoundTrip(CheckedCodec codec) {
     }
 
     /** Checks a part whose declared type is unknown. Each element of a container may be read as a class of its own. */
-    @Nullable
-    Difference checkUntypedPart(@Nullable Object part) throws IOException {
+    @Nullable Difference checkUntypedPart(@Nullable Object part) throws IOException {
         if (part == null || codec.isExactFor(part.getClass())) {
             return null;
         }

@@ -31,8 +31,7 @@ public final class RunningWork {
     /** The lock, partition or claim under which work runs. Its {@code toString} names it in the log. */
     public interface Resource {
         /** Keeps the resource until the result is disposed. Returns null if it has already been given up. */
-        @Nullable
-        Disposable hold();
+        @Nullable Disposable hold();
     }
 
     private final Resource resource;

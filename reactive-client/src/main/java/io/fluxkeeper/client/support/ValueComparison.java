@@ -49,8 +49,7 @@ public final class ValueComparison {
     }
 
     /** Returns null if the two are equal. */
-    @Nullable
-    Difference compare(@Nullable Object value, @Nullable Object copy) throws IOException {
+    @Nullable Difference compare(@Nullable Object value, @Nullable Object copy) throws IOException {
         if (value == copy) {
             return null;
         }
@@ -203,8 +202,7 @@ public final class ValueComparison {
     }
 
     private interface Match {
-        @Nullable
-        Difference test(@Nullable Object candidate) throws IOException;
+        @Nullable Difference test(@Nullable Object candidate) throws IOException;
     }
 
     /** Removes the copy of a key, or returns a difference. Only a key that {@code equals} does not find needs a search. */

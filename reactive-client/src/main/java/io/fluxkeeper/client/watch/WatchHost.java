@@ -16,16 +16,13 @@ public interface WatchHost {
     ClientLoop loop();
 
     /** The current connection; null while disconnected. */
-    @Nullable
-    Link link();
+    @Nullable Link link();
 
     /** Returns the current session, or null if the client has none. */
-    @Nullable
-    SessionId session();
+    @Nullable SessionId session();
 
     /** Returns the highest zxid that the client has seen, or null if it has seen none. */
-    @Nullable
-    Zxid atLeast();
+    @Nullable Zxid atLeast();
 
     /** Starts the client's initial sync if it is due, and returns whether reads and watches must wait for it. */
     boolean syncIfDue();

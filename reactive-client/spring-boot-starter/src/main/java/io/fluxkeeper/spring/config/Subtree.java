@@ -52,8 +52,7 @@ final class Subtree {
      * Applies the event and returns a snapshot of the subtree. Returns null if the local copy is not consistent yet,
      * because the full state is still arriving or the transaction has more events.
      */
-    @Nullable
-    Snapshot after(TreeEvent event) {
+    @Nullable Snapshot after(TreeEvent event) {
         if (event instanceof TreeEvent.OfZnode znode) {
             apply(znode);
         } else if (event instanceof TreeEvent.Reset) {

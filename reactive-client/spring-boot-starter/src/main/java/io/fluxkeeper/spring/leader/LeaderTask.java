@@ -53,8 +53,7 @@ final class LeaderTask {
     }
 
     /** See {@link WorkScope#hold}. */
-    @Nullable
-    Disposable hold() {
+    @Nullable Disposable hold() {
         return scope.hold();
     }
 

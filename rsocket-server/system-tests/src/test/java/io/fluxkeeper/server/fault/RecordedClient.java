@@ -77,8 +77,7 @@ final class RecordedClient implements AutoCloseable {
     }
 
     /** Returns the failure that stopped the client early, or null. */
-    @Nullable
-    Throwable failure() {
+    @Nullable Throwable failure() {
         return failure;
     }
 
@@ -158,8 +157,7 @@ final class RecordedClient implements AutoCloseable {
     }
 
     /** The zxid of the first write that was answered; null when none was. */
-    @Nullable
-    Zxid firstWrite() {
+    @Nullable Zxid firstWrite() {
         return lines.stream()
                 .filter(line -> line.number() > 0 && line.reply() != null)
                 .map(line -> line.reply().zxid())
