@@ -30,7 +30,6 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -74,7 +73,7 @@ public final class Restoration {
     /** An empty file that exists while a restore runs. Without it, a half-written directory would look like a new peer's. */
     private static final String UNFINISHED = "restore.unfinished";
 
-    /** An empty file that makes the restored peer {@linkplain #leaseWait wait out} the old ensemble's leases. */
+    /** An empty file that makes the restored peer {@linkplain #leaseWaitMillis wait out} the old ensemble's leases. */
     public static final String WAIT = "restore.wait";
 
     private final FileSystemPort files;
@@ -142,19 +141,19 @@ public final class Restoration {
      * the longest session timeout that the backup allows or contains. Each start waits anew, so no clock has to be
      * trusted. Zero unless the peer has a restored backup and no ensemble yet.
      */
-    public static Duration leaseWait(FileSystemPort files, PeerRecovery.Recovered peer) throws IOException {
+    public static int leaseWaitMillis(FileSystemPort files, PeerRecovery.Recovered peer) throws IOException {
         if (!files.list().contains(WAIT)) {
-            return Duration.ZERO;
+            return 0;
         }
         if (InitialState.of(peer.log()) == null) {
             files.delete(WAIT);
-            return Duration.ZERO;
+            return 0;
         }
         int millis = peer.state().settings().sessionTimeoutMillisMax();
         for (StateMachine.SessionView session : peer.state().sessions()) {
             millis = Math.max(millis, session.timeoutMillis());
         }
-        return Duration.ofMillis(millis);
+        return millis;
     }
 
     /** A rejected backup leaves the directory as it was. */

@@ -235,6 +235,8 @@ final class SimulatedClient {
             congested = !congested;
             watches.forEach(ClientWatch::fellBehind);
             at().take(new ReplicaInput.ConnectionCongested(connection, congested));
+        } else if (congested) {
+            at().take(new ReplicaInput.ConnectionPaused(connection));
         }
     }
 

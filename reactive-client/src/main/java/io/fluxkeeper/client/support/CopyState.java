@@ -74,19 +74,22 @@ public final class CopyState {
                 })));
     }
 
-    public boolean isCurrent() {
-        return !access.isLost() && state.phase() == Phase.CURRENT;
-    }
-
     /** @throws IllegalStateException unless the copy is being kept current */
     public void requireCurrent() {
+        boolean loading = state.phase() == Phase.LOADING;
+        requireFollowed();
+        if (loading) {
+            throw new IllegalStateException(name + " has not been loaded yet. Wait for ready() before you read it");
+        }
+    }
+
+    /** Like {@link #requireCurrent}, for a copy whose user has named a value for the time until it is loaded. */
+    public void requireFollowed() {
         access.require(name);
         State now = state;
         Throwable cause = now.cause();
         if (cause != null) {
             throw now.phase() == Phase.DENIED ? denied(name, cause) : notCurrent(name, cause, "Create it again");
-        } else if (now.phase() == Phase.LOADING) {
-            throw new IllegalStateException(name + " has not been loaded yet. Wait for ready() before you read it");
         } else if (now.phase() == Phase.ENDED) {
             throw new IllegalStateException(name + " is closed. Read it before close(), or create it again");
         }

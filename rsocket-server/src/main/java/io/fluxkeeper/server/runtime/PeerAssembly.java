@@ -300,7 +300,7 @@ public final class PeerAssembly implements PeerComponents {
                     config.id(),
                     config.consensus(),
                     recovered.log().acceptsLoss());
-            waitOutOldLeases(Restoration.leaseWait(all, recovered), config, ensemble);
+            waitOutOldLeases(Duration.ofMillis(Restoration.leaseWaitMillis(all, recovered)), config, ensemble);
             return recovered;
         } catch (DataDirectoryException refused) {
             throw new StartException(String.valueOf(refused.getMessage()), refused);

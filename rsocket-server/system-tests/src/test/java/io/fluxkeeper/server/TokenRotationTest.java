@@ -81,8 +81,8 @@ class TokenRotationTest {
 
             file.set(next);
 
-            await().until(() ->
-                    live.orElse(0) == 2 && cache.get("/limit").text().equals("2"));
+            await().ignoreException(IllegalStateException.class)
+                    .until(() -> live.get() == 2 && cache.get("/limit").text().equals("2"));
             assertThat(picker.pick().block(SOON).id()).isEqualTo("a");
         }
     }

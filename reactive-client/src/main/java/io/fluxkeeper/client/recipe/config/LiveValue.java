@@ -47,20 +47,15 @@ public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
     }
 
     /**
-     * Returns the latest valid value without blocking, also while the client reconnects.
+     * Returns the latest valid value without blocking, also while the client reconnects. Until this object is {@link #ready}, that
+     * is the initial value.
      *
-     * @throws IllegalStateException before this object is {@link #ready}, while access to the setting is refused, and after this
-     *     object or its client has ended
+     * @throws IllegalStateException while access to the setting is refused, and after this object or its client has ended
      */
     @Override
     public T get() {
-        state.requireCurrent();
+        state.requireFollowed();
         return value;
-    }
-
-    /** Like {@link #get}, but returns the fallback where that throws. */
-    public T orElse(T fallback) {
-        return state.isCurrent() ? value : fallback;
     }
 
     /** Stops following changes. */

@@ -128,9 +128,9 @@ public final class Setting<T> {
 
     /**
      * Returns a holder of the latest value emitted by {@link #values}, for synchronous code. Share one instance across
-     * the program, and wait until it is {@link LiveValue#ready}.
+     * the program.
      *
-     * @param initial the value to use until the znode holds a valid one
+     * @param initial the value to use until a valid one has been read
      */
     public LiveValue<T> live(FluxkeeperClient client, T initial) {
         CopyState state = new CopyState("the setting " + path, ClientInternals.access(client));

@@ -154,7 +154,7 @@ class LocalCopiesTest {
     }
 
     @Test
-    void copiesFailBeforeTheyAreReady() {
+    void aCacheFailsBeforeItIsReady() {
         simulate((ensemble, client) -> {
             ensemble.await(client.at("/a/b").put(5));
             ZnodeCache cache = client.cache(ObserveSpec.subtree("/a"));
@@ -163,11 +163,10 @@ class LocalCopiesTest {
             cache.changes().subscribe(_ -> sizes.add(cache.znodes().size()));
 
             assertThatIllegalStateException().isThrownBy(() -> cache.get("/a")).withMessageContaining("ready()");
-            assertThatIllegalStateException().isThrownBy(live::get).withMessageContaining("ready()");
-            assertThat(live.orElse(7)).isEqualTo(7);
+            assertThat(live.get()).as("the initial value").isZero();
 
             ensemble.await(cache.ready().and(live.ready()));
-            assertThat(live.orElse(7)).isOne();
+            assertThat(live.get()).isOne();
             assertThat(sizes)
                     .as("a listener can read the cache from its first change on")
                     .containsExactly(2, 2);
