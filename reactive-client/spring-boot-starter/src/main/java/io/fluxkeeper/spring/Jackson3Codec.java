@@ -43,6 +43,11 @@ record Jackson3Codec(JsonMapper mapper) implements CheckedCodec {
     }
 
     @Override
+    public @Nullable Class<?> mixInFor(Class<?> type) {
+        return mapper.serializationConfig().findMixInClassFor(type);
+    }
+
+    @Override
     public @Nullable Object decode(byte[] data, Type type) throws IOException {
         JavaType wanted = mapper.constructType(type);
         try {

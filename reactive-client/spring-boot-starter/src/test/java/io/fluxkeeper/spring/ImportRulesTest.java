@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -41,6 +42,7 @@ import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
+import reactor.core.scheduler.Schedulers;
 
 /** Tests the precedence of imports, their documents and empty znodes, and how they fail. */
 @Tag("slow")
@@ -124,6 +126,23 @@ class ImportRulesTest {
         stage.put("/pinned/menu/name", "same");
 
         eventually(() -> assertThat(menu.get().name()).isEqualTo("same"));
+    }
+
+    @Test
+    void anUpdateDoesNotWaitForTheApplicationsBlockingCalls() {
+        stage.put("/busy/menu/name", "first");
+        LiveProperties<Menu> menu = start(IMPORT + "/busy");
+        CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+        for (int i = 0; i < 2 * Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE; i++) {
+            Schedulers.boundedElastic().schedule(mayReturn::join);
+        }
+        try {
+            stage.put("/busy/menu/name", "second");
+
+            eventually(() -> assertThat(menu.get().name()).isEqualTo("second"));
+        } finally {
+            mayReturn.complete(null);
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.fluxkeeper.client.recipe;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.client.support.BlockingContext;
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.OwnThread;
 import io.fluxkeeper.client.support.WorkThreads;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,6 @@ import reactor.core.Disposable;
 import reactor.core.Exceptions;
 import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Runs one subscription to {@link Work#blocking} on a dedicated thread. A shared pool is not used, because work on a
@@ -33,8 +33,7 @@ final class BlockingCall<T> {
 
     void start() {
         sink.onCancel(this::cancel);
-        // Use a Reactor scheduler rather than a plain thread, so that a simulation can replace it.
-        Scheduler thread = Schedulers.newSingle(BlockingCall::newThread);
+        Scheduler thread = OwnThread.named("fluxkeeper-work");
         thread.schedule(() -> {
             try {
                 WorkThreads.run(sink.contextView(), this::run);
@@ -43,12 +42,6 @@ final class BlockingCall<T> {
                 Thread.interrupted(); // disposing interrupts this thread, on which the recipe goes on
             }
         });
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "fluxkeeper-work");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private void run() {

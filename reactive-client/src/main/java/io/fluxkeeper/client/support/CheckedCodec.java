@@ -3,6 +3,7 @@ package io.fluxkeeper.client.support;
 import io.fluxkeeper.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import org.jspecify.annotations.Nullable;
 
 /** A JSON codec that refuses a value unless it can read it back equal. */
 public interface CheckedCodec extends Codec {
@@ -12,6 +13,11 @@ public interface CheckedCodec extends Codec {
     /** Whether every value of this type is known to come back equal, so that the check can be skipped. */
     default boolean isExactFor(Type type) {
         return false;
+    }
+
+    /** Returns the class from which this codec takes further annotations for a type, or null. */
+    default @Nullable Class<?> mixInFor(Class<?> type) {
+        return null;
     }
 
     /** A value's own class may stand for a type that the caller does not know. */

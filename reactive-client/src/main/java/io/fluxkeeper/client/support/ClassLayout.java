@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +30,11 @@ import org.jspecify.annotations.Nullable;
  * @param isOpaque whether the fields are closed to the client, as in the JDK's classes
  */
 record ClassLayout(List<Part> parts, boolean isOpaque, boolean hasEquals) {
-    /** Only reads annotations, which Jackson 2 and 3 share. */
-    private static final ObjectMapper ANNOTATIONS = new ObjectMapper();
-
-    private static final ClassValue<ClassLayout> LAYOUTS = new ClassValue<>() {
+    /** For each class, its layout under each mix-in. The class itself stands for no mix-in. */
+    private static final ClassValue<Map<Class<?>, ClassLayout>> LAYOUTS = new ClassValue<>() {
         @Override
-        protected ClassLayout computeValue(Class<?> type) {
-            return inspect(type);
+        protected Map<Class<?>, ClassLayout> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
         }
     };
 
@@ -59,11 +58,14 @@ record ClassLayout(List<Part> parts, boolean isOpaque, boolean hasEquals) {
         }
     }
 
-    static ClassLayout of(Class<?> type) {
-        return LAYOUTS.get(type);
+    static ClassLayout of(Class<?> type, @Nullable Class<?> mixIn) {
+        Map<Class<?>, ClassLayout> layouts = LAYOUTS.get(type);
+        Class<?> key = mixIn == null ? type : mixIn;
+        ClassLayout known = layouts.get(key);
+        return known != null ? known : layouts.computeIfAbsent(key, _ -> inspect(type, mixIn));
     }
 
-    private static ClassLayout inspect(Class<?> type) {
+    private static ClassLayout inspect(Class<?> type, @Nullable Class<?> mixIn) {
         boolean hasEquals = Stream.of(type.getMethods())
                 .anyMatch(method -> method.getName().equals("equals")
                         && List.of(method.getParameterTypes()).equals(List.of(Object.class))
@@ -72,7 +74,7 @@ record ClassLayout(List<Part> parts, boolean isOpaque, boolean hasEquals) {
             return new ClassLayout(List.of(), true, hasEquals);
         }
         try {
-            return new ClassLayout(partsOf(type), false, hasEquals);
+            return new ClassLayout(partsOf(type, mixIn), false, hasEquals);
         } catch (IllegalArgumentException closedOrNoBean) {
             return new ClassLayout(List.of(), true, hasEquals);
         }
@@ -82,11 +84,13 @@ record ClassLayout(List<Part> parts, boolean isOpaque, boolean hasEquals) {
         return type.getClassLoader() == null || type.getClassLoader().equals(ClassLoader.getPlatformClassLoader());
     }
 
-    private static List<Part> partsOf(Class<?> type) {
-        JavaType bean = ANNOTATIONS.constructType(type);
-        Set<String> ignored = ignoredNames(bean);
+    private static List<Part> partsOf(Class<?> type, @Nullable Class<?> mixIn) {
+        // This mapper only reads annotations, which Jackson 2 and 3 share.
+        ObjectMapper annotations = mixIn == null ? new ObjectMapper() : new ObjectMapper().addMixIn(type, mixIn);
+        JavaType bean = annotations.constructType(type);
+        Set<String> ignored = ignoredNames(annotations, bean);
         Map<String, BeanPropertyDefinition> properties = new HashMap<>();
-        ANNOTATIONS.getSerializationConfig().introspect(bean).findProperties().stream()
+        annotations.getSerializationConfig().introspect(bean).findProperties().stream()
                 .filter(BeanPropertyDefinition::couldSerialize)
                 .forEach(property -> properties.put(property.getInternalName(), property));
         List<Part> parts = new ArrayList<>();
@@ -103,8 +107,8 @@ record ClassLayout(List<Part> parts, boolean isOpaque, boolean hasEquals) {
         return List.copyOf(parts);
     }
 
-    private static Set<String> ignoredNames(JavaType bean) {
-        DeserializationConfig config = ANNOTATIONS.getDeserializationConfig();
+    private static Set<String> ignoredNames(ObjectMapper annotations, JavaType bean) {
+        DeserializationConfig config = annotations.getDeserializationConfig();
         BeanDescription description = config.introspect(bean);
         description.findProperties(); // collects the ignored names
         Set<String> names = new HashSet<>(description.getIgnoredPropertyNames());

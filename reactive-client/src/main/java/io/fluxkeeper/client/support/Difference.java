@@ -14,7 +14,8 @@ record Difference(
         String remedy,
         @Nullable Throwable cause) {
     private static final String KEEP =
-            "Use a type that JSON keeps exactly, such as a String, or change how Jackson maps it";
+            "Use a type that JSON keeps exactly, such as a String, or change how Jackson maps it. For the zone of a time,"
+                    + " disable WRITE_DATES_AS_TIMESTAMPS in your mapper";
     private static final String DECLARE = "Declare its exact type, or annotate the declared type with @JsonTypeInfo";
 
     static Difference otherValue() {

@@ -21,6 +21,11 @@ public record Jackson2Codec(ObjectMapper mapper) implements CheckedCodec {
     }
 
     @Override
+    public @Nullable Class<?> mixInFor(Class<?> type) {
+        return mapper.findMixInClassFor(type);
+    }
+
+    @Override
     public @Nullable Object decode(byte[] data, Type type) throws IOException {
         return mapper.readerFor(mapper.constructType(type))
                 .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)

@@ -9,9 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
+import reactor.core.scheduler.Scheduler;
 
 /** A copy of znode data, built from the events of an observation. */
 public final class ObservedData {
@@ -20,6 +21,9 @@ public final class ObservedData {
 
     /** Stands for data of which no reachable peer has an intact copy. Also compared by identity. */
     public static final byte[] DAMAGED = {};
+
+    /** Stands for data that an ACL has made unreadable. Also compared by identity. */
+    public static final byte[] HIDDEN = {};
 
     /**
      * The largest subtree that is decoded on the client's event loop. Each transaction copies the whole subtree, so a
@@ -36,19 +40,36 @@ public final class ObservedData {
 
     /** Emits the data after the initial state and after each transaction. A slow subscriber gets the latest. */
     public static Flux<SortedMap<ZnodePath, byte[]>> latest(Flux<TreeEvent> observation) {
+        return latest(observation, Mono::just);
+    }
+
+    /** @param amend is applied to one state at a time, before it is emitted */
+    public static Flux<SortedMap<ZnodePath, byte[]>> latest(
+            Flux<TreeEvent> observation,
+            Function<SortedMap<ZnodePath, byte[]>, Mono<SortedMap<ZnodePath, byte[]>>> amend) {
         return Flux.defer(() -> {
             ObservedData stored = new ObservedData();
+            Scheduler worker = OwnThread.named("fluxkeeper-values");
             return observation
                     .filter(stored::apply)
                     .onBackpressureLatest() // merges the changes that arrive while a large subtree is decoded
                     .concatMap(
                             event -> stored.size() > INLINE_ZNODES_MAX
-                                    ? Mono.just(event).publishOn(Schedulers.boundedElastic())
+                                    ? Mono.just(event).publishOn(worker)
                                     : Mono.just(event),
                             0)
                     .onBackpressureLatest()
-                    .map(event -> stored.znodes());
+                    .concatMap(_ -> amended(stored.znodes(), amend, worker), 0)
+                    .doFinally(_ -> worker.dispose());
         });
+    }
+
+    private static Mono<SortedMap<ZnodePath, byte[]>> amended(
+            SortedMap<ZnodePath, byte[]> znodes,
+            Function<SortedMap<ZnodePath, byte[]>, Mono<SortedMap<ZnodePath, byte[]>>> amend,
+            Scheduler worker) {
+        Mono<SortedMap<ZnodePath, byte[]>> amended = amend.apply(znodes);
+        return znodes.size() > INLINE_ZNODES_MAX ? amended.publishOn(worker) : amended;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.fluxkeeper.client.support;
 
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -147,12 +148,17 @@ record RoundTrip(CheckedCodec codec) {
         return Objects.requireNonNull(codec.decode(data, new GenericType(container, List.of(arguments))));
     }
 
-    /** Compares two objects that offer nothing else by their JSON. Objects without a JSON form, such as locks, hold no data. */
+    /** Compares two objects that offer nothing else by their JSON. */
     boolean haveSameJson(Object one, Object other) {
+        return jsonOf(one).equals(jsonOf(other));
+    }
+
+    /** Empty for an object without a JSON form, such as a lock, which holds no data. */
+    String jsonOf(Object value) {
         try {
-            return Arrays.equals(codec.serialize(one, one.getClass()), codec.serialize(other, other.getClass()));
+            return new String(codec.serialize(value, value.getClass()), StandardCharsets.ISO_8859_1);
         } catch (IOException | IllegalArgumentException noJsonForm) {
-            return true;
+            return "";
         }
     }
 }

@@ -28,6 +28,7 @@ public final class RunningCode {
     private static final Set<RunningCode> ALL = ConcurrentHashMap.newKeySet();
 
     private final Thread thread = Thread.currentThread();
+    private final @Nullable RunningWork mark;
     private final @Nullable Runnable task;
 
     // Guarded by this object's monitor.
@@ -38,6 +39,7 @@ public final class RunningCode {
     private @Nullable List<Runnable> atReturn;
 
     private RunningCode(@Nullable RunningWork mark, @Nullable Runnable task) {
+        this.mark = mark;
         this.owner = mark;
         this.task = task;
     }
@@ -62,7 +64,7 @@ public final class RunningCode {
 
     /** Whether some work cannot stop before this thread has returned from what it is doing. */
     static boolean isWorkOnThisThread() {
-        return ALL.stream().anyMatch(code -> code.isOnThisThread() && code.owner() != null);
+        return ALL.stream().anyMatch(code -> code.isOnThisThread() && code.starter() != null);
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -98,9 +100,15 @@ public final class RunningCode {
         return owner;
     }
 
-    /** Whether this is a task that some work has scheduled without a subscriber, and may have meant to outlast it. */
-    synchronized boolean isAnonymous() {
-        return task != null && owner() != null && !named;
+    /** Returns the work that has scheduled this task, unless its subscriber belongs to other work. */
+    @Nullable RunningWork starter() {
+        RunningWork served = owner();
+        return served == null ? mark : served;
+    }
+
+    /** Whether this task serves a subscriber within some work. Any other task may be meant to outlast the work that started it. */
+    synchronized boolean servesWork() {
+        return owner() != null && named;
     }
 
     /** Runs the action when the code has returned, or at once if it has. */

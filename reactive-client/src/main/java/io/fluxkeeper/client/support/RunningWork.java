@@ -117,7 +117,7 @@ public final class RunningWork {
     /**
      * Keeps the resource until the work's code has returned on every thread.
      *
-     * @param completed whether the work itself has said that it is done. A task that it has started without a subscriber, such as
+     * @param completed whether the work itself has said that it is done. A task that it has merely started, such as
      *     a poller, is then meant to go on, and the call in which it has said so is about to return
      */
     private void holdForRunningCode(boolean completed) {
@@ -125,8 +125,8 @@ public final class RunningWork {
             SUBSCRIBED.decrementAndGet();
         }
         RunningCode.forEach(code -> {
-            boolean awaited = encloses(code.owner())
-                    && !(completed && (code.isOnThisThread() ? code.isCall() : code.isAnonymous()));
+            boolean awaited = encloses(code.starter())
+                    && (!completed || (code.isOnThisThread() ? !code.isCall() : code.isCall() || code.servesWork()));
             Disposable hold = awaited ? resource.hold() : null;
             if (hold != null) {
                 run(null, () -> code.reportIfStuck(resource));

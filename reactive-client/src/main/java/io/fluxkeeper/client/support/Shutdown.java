@@ -35,6 +35,8 @@ public final class Shutdown {
     private final CloseSteps work = new CloseSteps();
     private final CloseSteps cleanups = new CloseSteps();
     private final CloseSteps holders = new CloseSteps();
+    private final CloseSteps leases = new CloseSteps();
+    private final Sinks.Empty<Void> workStopped = Sinks.empty();
     private final Sinks.Empty<Void> overdue = Sinks.empty();
     private final AtomicLong longestGraceMillis = new AtomicLong();
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -90,9 +92,21 @@ public final class Shutdown {
      * @param stopped must complete when the lease has run out, at the latest
      */
     public Mono<Void> keepingSession(Mono<Void> stopped) {
+        return keep(holders, stopped);
+    }
+
+    /**
+     * Like {@link #keepingSession}, for a release that is up to the application. That may come after {@link #close}, which therefore
+     * completes at the shutdown's limit.
+     */
+    public Mono<Void> keepingSessionForRelease(Mono<Void> released) {
+        return keep(leases, released);
+    }
+
+    private static Mono<Void> keep(CloseSteps stage, Mono<Void> step) {
         return Mono.defer(() -> {
-            Mono<Void> once = stopped.cache();
-            holders.add(once);
+            Mono<Void> once = step.cache();
+            stage.add(once);
             return once;
         });
     }
@@ -154,12 +168,9 @@ public final class Shutdown {
             if (!closing.getAndSet(true)) {
                 RunningWork.run(null, () -> finish(sessionTimeout.get(), Mono::delay));
             }
-            return byWork ? Mono.firstWithSignal(closed, overdue().then(Mono.defer(this::closedUnlessHeld))) : closed;
+            Mono<Void> waited = byWork ? overdue() : workStopped.asMono();
+            return Mono.firstWithSignal(closed, waited.then(Mono.defer(() -> released ? closed : Mono.empty())));
         });
-    }
-
-    private Mono<Void> closedUnlessHeld() {
-        return released ? closed : Mono.empty();
     }
 
     /**
@@ -186,10 +197,15 @@ public final class Shutdown {
                         () -> Mono.firstWithSignal(work.start().and(cleanups.start()), timeLimit(stopMax, timer))))
                 .onErrorComplete() // the application may have disposed of Reactor's schedulers
                 .subscribe(null, null, () -> {
-                    holders.start().doOnTerminate(() -> released = true).subscribe(null, null, closeSession);
+                    holders.start().subscribe(null, null, this::closeOnceReleased);
                     overdue.tryEmitEmpty();
                 });
         return overdue();
+    }
+
+    private void closeOnceReleased() {
+        leases.start().doOnTerminate(() -> released = true).subscribe(null, null, closeSession);
+        workStopped.tryEmitEmpty();
     }
 
     private Mono<Void> drain(Function<Duration, Mono<?>> timer) {
@@ -207,7 +223,7 @@ public final class Shutdown {
         return timer.apply(stopMax)
                 .doOnNext(late -> LOG.warn(
                         "running recipes did not stop within {} ms; the session and its locks are kept until their work"
-                                + " has stopped or the process exits. See reactive-client/docs/client.md#closing",
+                                + " has stopped and each Lease and Holding is released, or the process exits. See reactive-client/docs/client.md#closing",
                         stopMax.toMillis()))
                 .then();
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.TreeNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URL;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,7 +103,7 @@ public final class ValueComparison {
     }
 
     private @Nullable Difference compareObjects(Object value, Object copy) throws IOException {
-        ClassLayout layout = ClassLayout.of(value.getClass());
+        ClassLayout layout = ClassLayout.of(value.getClass(), roundTrip.codec().mixInFor(value.getClass()));
         boolean byEquals =
                 layout.isOpaque() && (layout.hasEquals() || value.getClass().isArray());
         if (byEquals && Objects.deepEquals(value, copy)) {
@@ -170,10 +172,10 @@ public final class ValueComparison {
         if (elements.size() != copies.size()) {
             return Difference.otherValue();
         }
-        Map<@Nullable Object, @Nullable Object> unpaired = byItself(copies);
+        Unpaired unpaired = new Unpaired(copies);
         int index = 0;
         for (Object element : elements) {
-            Difference difference = removeCopy(element, unpaired, candidate -> compare(element, candidate));
+            Difference difference = unpaired.removeCopy(element, candidate -> compare(element, candidate));
             if (difference != null) {
                 return difference.inElement(index);
             }
@@ -186,11 +188,10 @@ public final class ValueComparison {
         if (entries.size() != copies.size()) {
             return Difference.otherValue();
         }
-        Map<@Nullable Object, @Nullable Object> unpaired = byItself(copies.keySet());
+        Unpaired unpaired = new Unpaired(copies.keySet());
         for (Map.Entry<?, ?> entry : entries.entrySet()) {
-            Difference difference = removeCopy(
+            Difference difference = unpaired.removeCopy(
                     entry.getKey(),
-                    unpaired,
                     key -> compare(entry.getKey(), key) == null
                             ? compare(entry.getValue(), copies.get(key))
                             : Difference.unmatched());
@@ -205,26 +206,47 @@ public final class ValueComparison {
         @Nullable Difference test(@Nullable Object candidate) throws IOException;
     }
 
-    /** Removes the copy of a key, or returns a difference. Only a key that {@code equals} does not find needs a search. */
-    private static @Nullable Difference removeCopy(
-            @Nullable Object key, Map<@Nullable Object, @Nullable Object> unpaired, Match match) throws IOException {
-        if (unpaired.containsKey(key)) {
-            return match.test(unpaired.remove(key));
+    /** The copies of a set's elements or a map's keys that have not found their original yet. */
+    private final class Unpaired {
+        private final Map<@Nullable Object, @Nullable Object> copies;
+
+        /** Made for the first key that {@code equals} does not find. It may still list copies that have been paired. */
+        private @Nullable Map<String, ArrayDeque<Object>> byJson;
+
+        Unpaired(Set<?> keys) {
+            copies = HashMap.newHashMap(keys.size());
+            keys.forEach(key -> copies.put(key, key));
         }
-        Difference difference = Difference.otherValue();
-        for (Iterator<?> candidates = unpaired.keySet().iterator(); candidates.hasNext(); ) {
-            difference = match.test(candidates.next());
-            if (difference == null) {
-                candidates.remove();
+
+        /** Removes the copy of a key, or returns a difference. Only a key whose JSON has changed needs a search. */
+        @Nullable Difference removeCopy(@Nullable Object key, Match match) throws IOException {
+            if (copies.containsKey(key)) {
+                return match.test(copies.remove(key));
+            }
+            Object likely = key == null ? null : withSameJson(key);
+            if (likely != null && copies.containsKey(likely) && match.test(likely) == null) {
+                copies.remove(likely);
                 return null;
             }
+            Difference difference = Difference.otherValue();
+            for (Iterator<?> candidates = copies.keySet().iterator(); candidates.hasNext(); ) {
+                difference = match.test(candidates.next());
+                if (difference == null) {
+                    candidates.remove();
+                    return null;
+                }
+            }
+            return difference;
         }
-        return difference;
-    }
 
-    private static Map<@Nullable Object, @Nullable Object> byItself(Set<?> keys) {
-        Map<@Nullable Object, @Nullable Object> all = HashMap.newHashMap(keys.size());
-        keys.forEach(key -> all.put(key, key));
-        return all;
+        private @Nullable Object withSameJson(Object key) {
+            if (byJson == null) {
+                byJson = copies.keySet().stream()
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.groupingBy(roundTrip::jsonOf, Collectors.toCollection(ArrayDeque::new)));
+            }
+            ArrayDeque<Object> same = byJson.get(roundTrip.jsonOf(key));
+            return same == null ? null : same.poll();
+        }
     }
 }

@@ -366,6 +366,54 @@ class RoundTripTest {
         }
     }
 
+    static class Counted {
+        static final AtomicInteger READS = new AtomicInteger();
+
+        private String unset;
+        public int number;
+
+        public String getUnset() {
+            READS.incrementAndGet();
+            return unset;
+        }
+    }
+
+    @Test
+    void aSetOfObjectsWithoutEqualsIsCheckedInLinearTime() {
+        Set<Counted> set = new HashSet<>();
+        for (int i = 0; i < 1_000; i++) {
+            Counted element = new Counted();
+            element.number = i;
+            set.add(element);
+        }
+        Counted.READS.set(0);
+
+        new TypedCodec<>(Codec.json(), generic(Set.class, Counted.class)).write(set);
+
+        assertThat(Counted.READS).hasValueLessThan(10 * set.size());
+    }
+
+    static class Foreign {
+        public String name = "a";
+        public long handle;
+    }
+
+    abstract static class WithoutHandle {
+        @JsonIgnore
+        public long handle;
+    }
+
+    @Test
+    void aFieldThatAMixInIgnoresMayBeLost() {
+        Foreign value = new Foreign();
+        value.handle = 7;
+
+        byte[] data =
+                Values.encode(Codec.jackson(new ObjectMapper().addMixIn(Foreign.class, WithoutHandle.class)), value);
+
+        assertThat(data).asString(UTF_8).isEqualTo("{\"name\":\"a\"}");
+    }
+
     @Test
     void nestingBeyondTheParsersLimitIsRefused() {
         assertThatIllegalArgumentException().isThrownBy(() -> Values.encode(Codec.json(), chain(1_001)));

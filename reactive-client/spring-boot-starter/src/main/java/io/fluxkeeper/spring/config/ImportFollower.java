@@ -19,7 +19,6 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
@@ -65,9 +64,7 @@ final class ImportFollower implements SmartLifecycle {
             if (source.isRead() || source.isStale()) {
                 follow(source);
             }
-            all.add(wantedVersions(source)
-                    .publishOn(Schedulers.boundedElastic(), 1)
-                    .subscribe(this::apply));
+            all.add(wantedVersions(source).publishOn(ImportThreads.SCHEDULER, 1).subscribe(this::apply));
         }
         following = all;
         rebinder.imports().setRunning(true);

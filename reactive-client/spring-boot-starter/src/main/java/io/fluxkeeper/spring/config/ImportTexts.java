@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * The data from which an import's properties are made. A znode that has become unusable keeps its last text, so that a wrong ACL
@@ -36,7 +35,7 @@ record ImportTexts(Map<ZnodePath, String> byPath, List<ZnodePath> kept) {
                     unusable.forEach(znode -> merged.put(znode, byPath.get(znode)));
                     return new ImportTexts(merged, unusable);
                 })
-                .subscribeOn(Schedulers.boundedElastic());
+                .subscribeOn(ImportThreads.SCHEDULER);
     }
 
     /** Emits a znode that a snapshot lacks only because of an ACL. An observation reports such a znode as deleted. */

@@ -21,7 +21,6 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.function.SingletonSupplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * The properties below an imported path, as of one transaction. Immutable: a change replaces the source in the
@@ -115,7 +114,7 @@ public final class ZnodePropertySource extends MapPropertySource {
     private Mono<ZnodePropertySource> parse(ZnodePath top, ImportTexts next) {
         return Mono.fromSupplier(() -> new ZnodePropertySource(
                         imported, Found.ZNODES, next, PropertyLayout.read(imported, top, next.byPath()), false))
-                .subscribeOn(Schedulers.boundedElastic());
+                .subscribeOn(ImportThreads.SCHEDULER);
     }
 
     /** Whether a znode of its own, rather than a document, defines a property below this name. */

@@ -14,7 +14,7 @@ import reactor.core.publisher.Sinks;
  * whole {@code lockAtMostFor}. Spring neither awaits nor interrupts a job on a virtual thread. Thread-safe.
  */
 final class LockedJob {
-    /** An application may also take a lock in order to let it expire. */
+    /** How long the client stays open for a job that ignores its interrupt. */
     private static final Duration INTERRUPTED_WAIT_MAX = Duration.ofSeconds(30);
 
     private final Thread thread = Thread.currentThread();
@@ -22,16 +22,23 @@ final class LockedJob {
     private final Disposable.Swap expiry = Disposables.swap();
 
     LockedJob(Shutdown shutdown, Instant lockedUntil) {
-        Mono<Void> givenUp = shutdown.overdue()
-                .then(Mono.fromRunnable(thread::interrupt))
-                .then(Mono.delay(INTERRUPTED_WAIT_MAX))
-                .then();
-        // The thread that closes the client cannot unlock meanwhile, and neither can one that has ended.
-        Disposable step = shutdown.onStop(Mono.defer(() -> thread.equals(Thread.currentThread()) || !thread.isAlive()
-                ? Mono.empty()
-                : shutdown.keepingSession(Mono.firstWithSignal(ended.asMono(), givenUp))));
+        Disposable step = shutdown.onStop(Mono.defer(() -> awaitEnd(shutdown)));
         ended.asMono().subscribe(null, null, step::dispose);
         lockedUntil(lockedUntil);
+    }
+
+    private Mono<Void> awaitEnd(Shutdown shutdown) {
+        if (thread.equals(Thread.currentThread()) || !thread.isAlive()) {
+            return Mono.empty(); // this thread cannot unlock meanwhile
+        }
+        if (!thread.isVirtual()) {
+            return ended
+                    .asMono(); // its pool interrupts it, and it may have left the lock to expire and gone on to other
+            // work
+        }
+        Mono<Long> givenUp =
+                shutdown.overdue().then(Mono.fromRunnable(thread::interrupt)).then(Mono.delay(INTERRUPTED_WAIT_MAX));
+        return shutdown.keepingSession(Mono.firstWithSignal(ended.asMono(), givenUp.then()));
     }
 
     void lockedUntil(Instant time) {

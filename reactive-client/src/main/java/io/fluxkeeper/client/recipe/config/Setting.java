@@ -102,7 +102,8 @@ public final class Setting<T> {
             SettingCodec<T> codec = codec(client);
             AtomicReference<@Nullable T> last = new AtomicReference<>();
             MapEntries<T> entries = new MapEntries<>(codec, onInvalid);
-            return ObservedData.latest(RetryPolicy.observe(client, spec.includingData()))
+            return ObservedData.latest(
+                            RetryPolicy.observe(client, spec.includingData()), new HiddenChildren(client)::mark)
                     .map(znodes -> {
                         if (!entries.isComplete()) {
                             last.set(null);

@@ -52,6 +52,10 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) implements ValueForm
         if (data == ObservedData.DAMAGED) {
             throw new InvalidSettingException(path.value(), "has damaged data at " + znode, null);
         }
+        if (data == ObservedData.HIDDEN) {
+            throw new InvalidSettingException(
+                    path.value(), "is incomplete, because the ACL of " + znode + " no longer grants READ", null);
+        }
     }
 
     private T checked(Supplier<@Nullable T> reading) {

@@ -5,6 +5,7 @@ import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.client.support.Closing;
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.Shutdown;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -64,18 +65,19 @@ public final class Lease implements AutoCloseable {
     /**
      * Completes when work must stop: shortly before another client could acquire the lock ({@link LockSpec#notice}), or
      * when the lock is released. Also completes when the client learns that the lock node was deleted, in which case
-     * another client may already hold the lock. A client that closes completes it too, and then waits up to the session
-     * timeout for the release. May signal on the client's event loop.
+     * another client may already hold the lock. A client that closes completes it too, and keeps its session
+     * until the release. May signal on the client's event loop.
      */
     public Mono<Void> over() {
         monitored = true;
+        Shutdown shutdown = ClientInternals.shutdown(grant.timer.client());
         Mono<Void> noticeAtClose = Mono.defer(() -> {
             closing = true;
             told.tryEmitEmpty();
-            return lost();
+            return shutdown.keepingSessionForRelease(lost());
         });
         return Mono.using(
-                () -> ClientInternals.shutdown(grant.timer.client()).onClose(noticeAtClose),
+                () -> shutdown.onClose(noticeAtClose),
                 _ -> Mono.firstWithSignal(told.asMono(), lost()),
                 Disposable::dispose);
     }

@@ -58,6 +58,8 @@ final class PartitionWorkerRunner {
     /** Completes when the worker has finished and removed its znodes. */
     private final Sinks.Empty<Void> left = Sinks.empty();
 
+    private final Sinks.Empty<Void> allReleased = Sinks.empty();
+
     private @Nullable Registration registration;
     private @Nullable LeaseTimer currentLeaseTimer;
     private Disposable laterGain = Disposables.disposed();
@@ -67,6 +69,7 @@ final class PartitionWorkerRunner {
     private boolean leaseValid;
 
     private boolean draining;
+    private boolean closing;
     private boolean finished;
 
     PartitionWorkerRunner(
@@ -84,12 +87,14 @@ final class PartitionWorkerRunner {
         this.sink = sink;
     }
 
-    void start() {
-        Disposable closeStep = ClientInternals.shutdown(client)
-                .onClose(Mono.create(done -> executor.execute(() -> beforeClose(done))));
+    /** @param manual whether the subscriber releases the partitions itself, so that the client cannot see their work */
+    void start(boolean manual) {
+        Shutdown shutdown = ClientInternals.shutdown(client);
+        Mono<Void> released = manual ? shutdown.keepingSessionForRelease(Mono.defer(this::loseAll)) : Mono.empty();
+        Disposable closeStep =
+                shutdown.onClose(released.then(Mono.create(done -> executor.execute(() -> beforeClose(done)))));
         left.asMono().subscribe(null, null, closeStep::dispose);
         // No partition may arrive while the application closes what the work needs.
-        Shutdown shutdown = ClientInternals.shutdown(client);
         following.add(shutdown.onStop(Mono.fromRunnable(() -> {
             if (!shutdown.isClosing()) {
                 executor.execute(this::drain);
@@ -109,6 +114,22 @@ final class PartitionWorkerRunner {
                         signal -> {},
                         failure -> executor.execute(() -> finish(failure)),
                         () -> executor.execute(this::drain)));
+    }
+
+    /** Completes when the subscriber has released every partition, or the lease has run out. */
+    private Mono<Void> loseAll() {
+        executor.execute(() -> {
+            closing = true;
+            reconcile();
+            signalIfAllReleased();
+        });
+        return allReleased.asMono();
+    }
+
+    private void signalIfAllReleased() {
+        if (closing && (holdings.isEmpty() || finished || !leaseValid)) {
+            allReleased.tryEmitEmpty();
+        }
     }
 
     /** Removes persistent grants, which would outlive the session. */
@@ -209,10 +230,11 @@ final class PartitionWorkerRunner {
             register(active.session());
             active = null;
         }
-        BitSet assigned = active == null ? NONE : active.grants().keepable(leaseValid ? active.assigned() : NONE);
+        BitSet assigned =
+                active == null ? NONE : active.grants().keepable(leaseValid && !closing ? active.assigned() : NONE);
         for (Holding holding : List.copyOf(holdings.values())) {
             if (!assigned.get(holding.partition())) {
-                lose(holding, active == null || !leaseValid);
+                lose(holding, active == null || !leaseValid || closing);
             }
         }
         for (int next = assigned.nextSetBit(0); next >= 0 && active != null; next = assigned.nextSetBit(next + 1)) {
@@ -286,6 +308,7 @@ final class PartitionWorkerRunner {
     }
 
     private void publishState() {
+        signalIfAllReleased();
         Registration active = registration;
         if (active == null || finished) {
             return;
@@ -319,6 +342,7 @@ final class PartitionWorkerRunner {
             return;
         }
         finished = true;
+        signalIfAllReleased();
         following.dispose();
         clock.dispose();
         laterGain.dispose();

@@ -100,7 +100,7 @@ public final class Partitions {
      */
     public <T> Flux<T> work(
             FluxkeeperClient client, Worker worker, Function<Holding, ? extends Publisher<? extends T>> work) {
-        return join(client, worker)
+        return events(client, worker, false)
                 .doOnNext(Partitions::releaseIfNotStarted)
                 .ofType(PartitionEvent.Gained.class)
                 .onBackpressureBuffer(WAITING_ROUNDS_MAX * count)
@@ -129,10 +129,14 @@ public final class Partitions {
 
     /**
      * Like {@link #work}, but emits gains and losses for callers that start and stop the work themselves. The caller
-     * must {@link Holding#release} each lost partition before that partition can be assigned again. Cancelling the
+     * must {@link Holding#release} each lost partition before that partition can be assigned again, also when the client closes. Cancelling the
      * stream gives up all partitions, so the caller must stop all work first.
      */
     public Flux<PartitionEvent> join(FluxkeeperClient client, Worker worker) {
+        return events(client, worker, true);
+    }
+
+    private Flux<PartitionEvent> events(FluxkeeperClient client, Worker worker, boolean manual) {
         if (client.sessionTimeout().isZero()) {
             return Flux.error(new IllegalArgumentException(
                     "a partition worker needs a session, but this client was built withoutSession()"));
@@ -150,7 +154,7 @@ public final class Partitions {
                             .subscribe(null, runner::fail);
                     sink.onDispose(candidacy);
                     sink.onCancel(runner::cancel);
-                    runner.start();
+                    runner.start(manual);
                 }));
     }
 

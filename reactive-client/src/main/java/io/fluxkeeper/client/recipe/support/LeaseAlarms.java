@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.support;
 
 import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.SessionState;
+import io.fluxkeeper.client.support.OwnThread;
 import io.fluxkeeper.client.support.RunningWork;
 import io.fluxkeeper.core.SessionId;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class LeaseAlarms {
 
     /** The timer has a thread of its own, because the application may keep all of Reactor's busy. */
     private void start(LeaseTimer lease, Key key, Set<MonoSink<Void>> sinks) {
-        Scheduler timer = Schedulers.newSingle("fluxkeeper-lease", true);
+        Scheduler timer = OwnThread.named("fluxkeeper-lease");
         // Check again after each wait, because a heartbeat may have extended the lease.
         Mono<Void> runsOut = Mono.defer(() -> Mono.delay(lease.left(), timer))
                 .repeat(() -> !lease.left().isZero() && keepIfUsed(key, sinks))

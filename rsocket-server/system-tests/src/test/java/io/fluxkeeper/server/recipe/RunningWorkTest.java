@@ -9,6 +9,9 @@ import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
+import io.fluxkeeper.client.recipe.partition.PartitionEvent;
+import io.fluxkeeper.client.recipe.partition.Partitions;
+import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.server.SinglePeerEnsemble;
 import io.fluxkeeper.server.fault.FaultyProxy;
 import io.fluxkeeper.server.recipe.WorkTest.Recipe;
@@ -18,6 +21,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -112,6 +116,18 @@ class RunningWorkTest {
                         test -> Mono.create(
                                 sink -> Schedulers.boundedElastic().schedule(() -> sink.success(test.blockingCall())))),
                 Named.of(
+                        "cache",
+                        test -> Mono.fromCallable(test::blockingCall)
+                                .subscribeOn(Schedulers.boundedElastic())
+                                .cache()),
+                Named.of(
+                        "share",
+                        test -> test.afterPublishOn(Mono.just(1)).flux().share().next()),
+                Named.of(
+                        "block() in blocking work",
+                        test -> Work.blocking(
+                                () -> test.afterPublishOn(Mono.just(1)).block())),
+                Named.of(
                         "doFinally",
                         test -> Mono.just("done")
                                 .hide()
@@ -196,23 +212,42 @@ class RunningWorkTest {
 
     @Test
     void closingTellsTheHolderOfALeaseAndWaitsForItsRelease() {
-        FluxkeeperClient client = SCENE.lastingClient(LONG_SESSION);
+        FluxkeeperClient client = SCENE.lastingClient(Duration.ofSeconds(4));
         Lease lease = DistributedLock.of(path).acquire(client).block(SOON);
         Thread.ofPlatform().start(this::blockingCall);
         CompletableFuture<Void> over = lease.over().toFuture();
         Disposable second = startSuccessor(RunningWorkTest::locked);
 
+        assertThat(client.close().toFuture()).succeedsWithin(SOON);
+
+        assertThat(over).isCompleted();
+        Thread.ofPlatform().start(() -> {
+            await().until(() -> events.contains("returned"));
+            lease.close();
+        });
+        assertSuccessorWaits(second, BRIEF_WAIT);
+    }
+
+    @Test
+    void closingTellsTheHolderOfAPartitionAndWaitsForItsRelease() {
+        FluxkeeperClient client = SCENE.lastingClient(LONG_SESSION);
+        Partitions partitions = Partitions.of(path, 1);
+        AtomicBoolean gained = new AtomicBoolean();
+        partitions
+                .join(client, Worker.named("first"))
+                .doOnNext(_ -> gained.set(true))
+                .ofType(PartitionEvent.Lost.class)
+                .publishOn(Schedulers.boundedElastic())
+                .doOnNext(_ -> blockingCall())
+                .subscribe(lost -> lost.holding().release());
+        await().untilTrue(gained);
+
         CompletableFuture<Void> closed = client.close().toFuture();
 
-        assertThat(over).succeedsWithin(SOON);
-        await().during(BRIEF_WAIT).until(mayReturn::hasQueuedThreads);
-        mayReturn.release();
-        await().until(() -> events.contains("returned"));
-        lease.close();
+        assertSuccessorWaits(
+                startSuccessor((other, _, work) -> partitions.work(other, Worker.named("second"), _ -> work)),
+                BRIEF_WAIT);
         assertThat(closed).succeedsWithin(SOON);
-        await().until(() -> events.size() == 3);
-        second.dispose();
-        assertThat(events).containsExactly("first", "returned", "second");
     }
 
     @Test

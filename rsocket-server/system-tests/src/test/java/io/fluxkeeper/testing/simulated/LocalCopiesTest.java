@@ -153,6 +153,32 @@ class LocalCopiesTest {
         });
     }
 
+    private record Range(int low, int high) {}
+
+    @Test
+    void aChildThatBecomesUnreadableIsNoAbsentField() {
+        simulate((ensemble, client) -> {
+            ensemble.await(
+                    client.at("/range/low").put(1).then(client.at("/range/high").put(100)));
+            List<Range> seen = new ArrayList<>();
+            List<String> reported = new ArrayList<>();
+            Setting.of("/range", Range.class)
+                    .whenInvalid(invalid -> reported.add(invalid.getMessage()))
+                    .treeValues(client)
+                    .subscribe(seen::add);
+            ensemble.runUntil(() -> !seen.isEmpty());
+
+            ensemble.await(client.at("/range/high").setAcl(UNREADABLE));
+            ensemble.runUntil(() -> !reported.isEmpty());
+            ensemble.await(client.at("/range/low").delete());
+            ensemble.await(client.at("/range/high").setAcl(List.of(Acl.OPEN)));
+            ensemble.runUntil(() -> seen.size() > 1);
+
+            assertThat(reported.getFirst()).contains("/range/high", "READ");
+            assertThat(seen).containsExactly(new Range(1, 100), new Range(0, 100));
+        });
+    }
+
     @Test
     void aCacheFailsBeforeItIsReady() {
         simulate((ensemble, client) -> {

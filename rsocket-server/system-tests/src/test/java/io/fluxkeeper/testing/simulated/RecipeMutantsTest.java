@@ -42,8 +42,8 @@ class RecipeMutantsTest {
                         "a shutdown closes the session under running work",
                         OwnerChecks.TWO_OWNERS,
                         CLIENT + "support/Shutdown",
-                        "holders.add(once);",
-                        ""),
+                        "return keep(holders, stopped);",
+                        "return stopped;"),
                 new SourceMutant(
                         "a claim's fence ignores its token",
                         OwnerChecks.STALE_FENCE,
