@@ -150,12 +150,16 @@ public final class PartialFrameBudget {
         private long frame;
 
         private boolean paused;
+        private boolean largeFrame;
         private boolean sampling;
         private int receivedAtLastProgress;
         private int samplesWithoutProgress;
 
         /** The samples at which the peer was waiting for the frame's bytes. */
         private int samplesRead;
+
+        /** The same count for the connection's last large frame, which predicts how long the next one will keep its memory. */
+        private int samplesOfLastFrame;
 
         /** Whether the frame has had its second chance: one pause, such as a garbage collection, proves nothing. */
         private boolean forgiven;
@@ -227,6 +231,7 @@ public final class PartialFrameBudget {
                 unfinished.put(frame, this);
             }
             if (isLarge()) {
+                largeFrame = true;
                 sampleLater();
                 if (reservation == null
                         && received < length
@@ -254,7 +259,8 @@ public final class PartialFrameBudget {
                 }
             }
             int capacity = channel.alloc().calculateNewCapacity(frameBytes + SCARCE_READ_BYTES, Integer.MAX_VALUE);
-            long samplesLeft = isSlow() ? (long) samplesRead * (frameBytes - receivedBytes) / receivedBytes : 0;
+            long samplesLeft =
+                    isSlow() ? (long) samplesRead * (frameBytes - receivedBytes) / receivedBytes : samplesOfLastFrame;
             reservation = lane.reservations.request(samplesLeft, frame, capacity, this::onGranted);
         }
 
@@ -371,6 +377,8 @@ public final class PartialFrameBudget {
                 frame = 0;
                 receivedAtLastProgress = 0;
                 samplesWithoutProgress = 0;
+                samplesOfLastFrame = largeFrame ? samplesRead : samplesOfLastFrame;
+                largeFrame = false;
                 samplesRead = 0;
                 forgiven = false;
                 releaseReservation();

@@ -29,6 +29,7 @@ import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,6 +60,9 @@ final class ZooKeeperConversion {
 
     /** The number of ephemeral znodes skipped. */
     int ephemerals;
+
+    /** The most that the setting accepts. */
+    private static final Duration SESSION_TIMEOUT_MAX = Duration.ofHours(24);
 
     private static final class Entry {
         final String path;
@@ -93,7 +97,7 @@ final class ZooKeeperConversion {
     private final Map<Long, Integer> sessions;
 
     /** All of ZooKeeper's sessions, whether or not they are kept. */
-    private final Set<Long> liveSessions;
+    private final Map<Long, Integer> liveSessions;
 
     private final TreeMap<BlobRef, byte[]> blobs = new TreeMap<>();
     private final long last;
@@ -110,7 +114,7 @@ final class ZooKeeperConversion {
     ZooKeeperConversion(ZooKeeperTree tree, Map<Long, Integer> sessions) {
         this.last = tree.last;
         this.sessions = sessions;
-        this.liveSessions = tree.sessions.keySet();
+        this.liveSessions = tree.sessions;
         this.all = tree.znodes.entrySet().stream()
                 .map(each -> new Entry(each.getKey(), each.getValue()))
                 .sorted(Comparator.comparing(entry -> entry.key)) // puts each parent before its children
@@ -125,7 +129,7 @@ final class ZooKeeperConversion {
     private void convert(Entry entry) {
         String path = entry.path;
         ZooKeeperZnode znode = entry.znode;
-        if (znode.isEphemeral(liveSessions) && !sessions.containsKey(znode.owner)) {
+        if (znode.isEphemeral(liveSessions.keySet()) && !sessions.containsKey(znode.owner)) {
             ephemerals++;
             return;
         }
@@ -208,7 +212,7 @@ final class ZooKeeperConversion {
 
     List<String> pathWarnings() {
         PathWarnings warnings = new PathWarnings();
-        all.forEach(entry -> warnings.check(entry.path, entry.znode.isEphemeral(liveSessions)));
+        all.forEach(entry -> warnings.check(entry.path, entry.znode.isEphemeral(liveSessions.keySet())));
         return warnings.lines();
     }
 
@@ -255,7 +259,19 @@ final class ZooKeeperConversion {
     void writeTo(OutputStream out) throws IOException {
         BackupWriter backup = new BackupWriter();
         out.write(backup.header(NO_ENSEMBLE));
-        out.write(backup.end(read(chunk -> out.write(backup.chunk(chunk)), settings(Map.of()))));
+        out.write(backup.end(read(chunk -> out.write(backup.chunk(chunk)), backupSettings())));
+    }
+
+    /** A restore waits out the longest timeout that the settings allow, which must cover the sessions that were left out. */
+    EnsembleSettings backupSettings() {
+        long longest = liveSessions.values().stream()
+                .mapToLong(Integer::longValue)
+                .max()
+                .orElse(0);
+        return settings(
+                longest > EnsembleSettings.DEFAULT.sessionTimeoutMillisMax()
+                        ? Map.of("sessionTimeoutMillisMax", Math.min(longest, SESSION_TIMEOUT_MAX.toMillis()))
+                        : Map.of());
     }
 
     StateMeta read(BackupReader.ChunkConsumer consumer, EnsembleSettings settings) throws IOException {
@@ -303,11 +319,12 @@ final class ZooKeeperConversion {
                 old.version,
                 0,
                 old.aversion,
-                old.isEphemeral(liveSessions) ? ZooKeeperSessions.fromWire(old.owner) : SessionId.NONE,
+                old.isEphemeral(liveSessions.keySet()) ? ZooKeeperSessions.fromWire(old.owner) : SessionId.NONE,
                 data == null ? 0 : data.length,
                 entry.children,
                 new Zxid(old.pzxid));
-        Znode znode = Znode.imported(data, old.acl, stat, old.creates, old.isContainer(), old.ttl(liveSessions));
+        Znode znode =
+                Znode.imported(data, old.acl, stat, old.creates, old.isContainer(), old.ttl(liveSessions.keySet()));
         BlobRef ref = entry.blob;
         return ref == null ? znode : znode.withBlobRef(ref);
     }

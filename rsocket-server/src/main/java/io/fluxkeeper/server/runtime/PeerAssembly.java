@@ -316,12 +316,12 @@ public final class PeerAssembly implements PeerComponents {
     private static void waitOutOldLeases(Duration wait, ServerConfig config, Ensemble ensemble) {
         if (wait.isPositive()) {
             String why = "restored from a backup: waiting " + Math.ceilDiv(wait.toMillis(), 1_000)
-                    + " s after this start, the longest session timeout, so that the old ensemble's lock holders have"
+                    + " s after all founders are up, the longest session timeout, so that the old ensemble's lock holders have"
                     + " stopped. If all clients are stopped, skip the wait: restore with --clients-stopped, or delete "
                     + config.data().resolve(Restoration.WAIT) + " and restart this peer";
             LOG.warn("peer {}: {}", config.id(), why);
             // The first tick may come at once.
-            ensemble.foreign().delayBootstrap(config.timing().ticksOf(wait) + 1, why);
+            ensemble.foreign().waitOutLeases(config.timing().ticksOf(wait) + 1, why);
         }
     }
 

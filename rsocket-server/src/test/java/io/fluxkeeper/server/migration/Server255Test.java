@@ -53,6 +53,17 @@ class Server255Test {
     }
 
     @Test
+    void anImportAllowsTheLongestTimeoutOfTheSessionsThatItLeavesOut() {
+        assertThat(new ZooKeeperConversion(tree).backupSettings().sessionTimeoutMillisMax())
+                .isEqualTo(60_000);
+
+        tree.sessions.put(SESSION + 1, 180_000);
+
+        assertThat(new ZooKeeperConversion(tree).backupSettings().sessionTimeoutMillisMax())
+                .isEqualTo(180_000);
+    }
+
+    @Test
     void theZnodeEndsWithItsSessionEvenIfTheLogListsNoPaths() throws IOException {
         tree.apply(3, 0, SESSION, CLOSE_SESSION, new JuteFileReader(new byte[0]));
         assertThat(tree.znodes).containsKey("/ttl").doesNotContainKey("/lock");

@@ -220,6 +220,25 @@ class WaitingFramesTest {
     }
 
     @Test
+    void sendersThatAreJustFastEnoughDoNotShutOutFasterOnes() {
+        List<Sender> crowd =
+                IntStream.range(0, 30).mapToObj(_ -> new Sender(FRAME, FRAME)).toList();
+        crowd.forEach(sender -> sender.readsPerTick = 20);
+        Runnable nextFrames = () -> crowd.stream()
+                .filter(sender -> !sender.unsent.isReadable())
+                .forEach(sender -> {
+                    sender.channel.releaseInbound();
+                    sender.unsent.clear().writeInt(FRAME).writeZero(FRAME);
+                });
+        run(300, nextFrames);
+
+        List<Sender> fast = senders(6, FRAME);
+        run(30, nextFrames);
+
+        assertThat(fast).allMatch(Sender::isDelivered);
+    }
+
+    @Test
     void aFastSenderThatPausesOnceDoesNotQueueBehindSlowOnes() {
         IntStream.range(0, 20).forEach(each -> slowSender(0, 4));
         run(2);

@@ -2,6 +2,7 @@ package io.fluxkeeper.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -118,7 +119,7 @@ class RestoreBootstrapTest {
             machines.stop(4);
 
             machines.startAll(1, 2, 3);
-            machines.awaitRefusal(restored, "waiting 4 s after this start");
+            machines.awaitRefusal(restored, "waiting 4 s after all founders are up");
             long restarted = System.nanoTime();
             machines.start(restored, 1, 2, 3);
             machines.awaitServing(2);
@@ -141,13 +142,41 @@ class RestoreBootstrapTest {
 
             machines.start(1, 1, 2, 3);
             machines.start(2, 1, 2, 3);
-            machines.awaitRefusal(3, "waiting 60 s after this start");
+            machines.awaitRefusal(3, "waiting 60 s after all founders are up");
             Files.delete(machines.data(3).resolve("restore.wait"));
             machines.start(3, 1, 2, 3);
 
             assertThat(String.valueOf(machines.peer(3).status().note())).doesNotContain("waiting 60 s");
             machines.awaitServing(1, 2, 3);
             assertThat(machines.names(1)).containsExactly("released");
+        }
+    }
+
+    @Test
+    void theWaitBeginsOnlyWhenTheOldPeersAreGone() throws Exception {
+        Duration timeoutMax = Duration.ofSeconds(3);
+        try (LocalMachines machines = new LocalMachines(directory, "zab")) {
+            machines.startAll(1, 2, 3);
+            machines.awaitServing(1, 2, 3);
+            machines.ask(
+                    2,
+                    client -> client.admin().changeSettings(Map.of("sessionTimeoutMillisMax", timeoutMax.toMillis())));
+            Path backup = machines.backUp(2, "backup");
+            machines.stop(1);
+            machines.empty(1);
+            machines.restoreWhileClientsRun(1, 1, backup);
+            machines.start(1, 1, 2, 3);
+            machines.awaitRefusal(1, "already belong to an ensemble");
+            await().during(timeoutMax).until(() -> !machines.peer(1).status().serving());
+
+            machines.stop(2, 3);
+            machines.empty(2, 3);
+            long gone = System.nanoTime();
+            machines.start(2, 1, 2, 3);
+            machines.start(3, 1, 2, 3);
+            machines.awaitServing(1);
+
+            assertThat(Duration.ofNanos(System.nanoTime() - gone)).isGreaterThan(timeoutMax);
         }
     }
 
@@ -165,7 +194,7 @@ class RestoreBootstrapTest {
 
             machines.startWithoutEnsemble(2, 1);
 
-            machines.awaitRefusal(2, "waiting 35 s after this start");
+            machines.awaitRefusal(2, "waiting 35 s after all founders are up");
         }
     }
 

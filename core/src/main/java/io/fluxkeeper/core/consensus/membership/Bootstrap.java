@@ -123,7 +123,10 @@ public final class Bootstrap {
         if (conflict != null) {
             return conflict;
         }
-        if (membership == Membership.NONE && !ensemble.foreign().allowsBootstrap()) {
+        boolean lacksFounders = holdsBackup()
+                && !heard.keySet().containsAll(otherFounders)
+                && !ensemble.foreign().isClaimed();
+        if (membership == Membership.NONE && !ensemble.foreign().allowsBootstrap() && !lacksFounders) {
             return ensemble.foreign().whyNoBootstrap();
         }
         String waiting = otherFounders.isEmpty() ? "" : waiting(quorum, newestPeerNote);
@@ -287,12 +290,11 @@ public final class Bootstrap {
                 proposed = status.ensembleId();
             }
         }
-        if (!othersAreNew
-                || !founders.contains(ensemble.self())
-                || !ensemble.foreign().allowsBootstrap()) {
+        if (!othersAreNew || ensemble.foreign().isClaimed() || backupConflict() != null) {
+            ensemble.foreign().restartLeaseWait();
             return;
         }
-        if (backupConflict() != null) {
+        if (!founders.contains(ensemble.self()) || !ensemble.foreign().allowsBootstrap()) {
             return;
         }
         if (!waited && !heard.keySet().containsAll(ensemble.others())) {

@@ -32,19 +32,25 @@ public final class ForeignContacts {
     private long now;
     private long bootstrapNotBefore;
 
-    private String whyDelayed = "";
+    private int leaseWaitTicks;
+    private long leasesOverAt;
+    private String leaseWaitNote = "";
 
     /** Gives the members of an existing ensemble this many ticks to connect before this peer bootstraps a new one. */
     public void delayBootstrap(int ticks) {
-        delayBootstrap(ticks, "waiting briefly for connections from an existing ensemble before starting a new one");
+        bootstrapNotBefore = now + ticks;
     }
 
-    /** Keeps this peer from taking part in a bootstrap for this many ticks. The longest delay applies. */
-    public void delayBootstrap(int ticks, String why) {
-        if (now + ticks > bootstrapNotBefore) {
-            bootstrapNotBefore = now + ticks;
-            whyDelayed = why;
-        }
+    /** Keeps this peer from taking part in a bootstrap until the old ensemble has been gone for this many ticks. */
+    public void waitOutLeases(int ticks, String note) {
+        leaseWaitTicks = ticks;
+        leaseWaitNote = note;
+        restartLeaseWait();
+    }
+
+    /** Call whenever the old ensemble may still be serving. */
+    void restartLeaseWait() {
+        leasesOverAt = now + leaseWaitTicks;
     }
 
     /**
@@ -77,7 +83,7 @@ public final class ForeignContacts {
     }
 
     boolean allowsBootstrap() {
-        return now >= bootstrapNotBefore && !isClaimed();
+        return now >= bootstrapNotBefore && now >= leasesOverAt && !isClaimed();
     }
 
     /** Why {@link #allowsBootstrap} is false. */
@@ -85,7 +91,9 @@ public final class ForeignContacts {
         return isClaimed()
                 ? claim() + ", so this peer will not start a new ensemble. To rejoin, restart this peer with"
                         + " all members in --ensemble. To start a new ensemble, stop those peers first"
-                : whyDelayed;
+                : now < leasesOverAt
+                        ? leaseWaitNote
+                        : "waiting briefly for connections from an existing ensemble before starting a new one";
     }
 
     /**
