@@ -199,6 +199,23 @@ class LeaderOnlyTest {
     }
 
     @Test
+    void theLossOfLeadershipIsAnnouncedWhileTheApplicationsBlockingCallsFillThePool() {
+        Jobs jobs = leader().getBean(Jobs.class);
+        eventually(() -> assertThat(jobs.changes()).containsExactly(true));
+        CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+        for (int i = 0; i < 3 * Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE; i++) {
+            Schedulers.boundedElastic().schedule(mayReturn::join);
+        }
+        try {
+            stage.client.raw().deleteSubtree("/leaders/shop/default").blockLast();
+
+            eventually(() -> assertThat(jobs.changes()).startsWith(true, false));
+        } finally {
+            mayReturn.complete(null);
+        }
+    }
+
+    @Test
     void scheduledMethodRunsOnlyOnTheElectionLeader() {
         ConfigurableApplicationContext first = stage.start(Clock.class, "office=clock");
         Clock leading = first.getBean(Clock.class);

@@ -10,9 +10,11 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /** A copy of znode data, built from the events of an observation. */
 public final class ObservedData {
@@ -49,27 +51,49 @@ public final class ObservedData {
             Function<SortedMap<ZnodePath, byte[]>, Mono<SortedMap<ZnodePath, byte[]>>> amend) {
         return Flux.defer(() -> {
             ObservedData stored = new ObservedData();
-            Scheduler worker = OwnThread.named("fluxkeeper-values");
+            Worker worker = new Worker();
             return observation
                     .filter(stored::apply)
                     .onBackpressureLatest() // merges the changes that arrive while a large subtree is decoded
                     .concatMap(
                             event -> stored.size() > INLINE_ZNODES_MAX
-                                    ? Mono.just(event).publishOn(worker)
+                                    ? Mono.just(event).publishOn(worker.scheduler())
                                     : Mono.just(event),
                             0)
                     .onBackpressureLatest()
                     .concatMap(_ -> amended(stored.znodes(), amend, worker), 0)
-                    .doFinally(_ -> worker.dispose());
+                    .doFinally(_ -> worker.end());
         });
     }
 
     private static Mono<SortedMap<ZnodePath, byte[]>> amended(
             SortedMap<ZnodePath, byte[]> znodes,
             Function<SortedMap<ZnodePath, byte[]>, Mono<SortedMap<ZnodePath, byte[]>>> amend,
-            Scheduler worker) {
+            Worker worker) {
         Mono<SortedMap<ZnodePath, byte[]>> amended = amend.apply(znodes);
-        return znodes.size() > INLINE_ZNODES_MAX ? amended.publishOn(worker) : amended;
+        return znodes.size() > INLINE_ZNODES_MAX ? amended.publishOn(worker.scheduler()) : amended;
+    }
+
+    /** The thread of one subscription, which only a large subtree needs. */
+    private static final class Worker {
+        private @Nullable Scheduler thread;
+        private boolean ended;
+
+        synchronized Scheduler scheduler() {
+            if (ended) {
+                return Schedulers.immediate();
+            }
+            thread = thread == null ? OwnThread.named("fluxkeeper-values") : thread;
+            return thread;
+        }
+
+        /** Does not interrupt, because a subscriber may cancel on this very thread and then go on. */
+        synchronized void end() {
+            ended = true;
+            if (thread != null) {
+                thread.disposeGracefully().subscribe();
+            }
+        }
     }
 
     /**

@@ -4,6 +4,7 @@ import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.spring.SetupException;
+import io.fluxkeeper.spring.StarterThreads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +65,9 @@ final class ImportFollower implements SmartLifecycle {
             if (source.isRead() || source.isStale()) {
                 follow(source);
             }
-            all.add(wantedVersions(source).publishOn(ImportThreads.SCHEDULER, 1).subscribe(this::apply));
+            all.add(wantedVersions(source)
+                    .publishOn(StarterThreads.SCHEDULER, 1)
+                    .subscribe(this::apply));
         }
         following = all;
         rebinder.imports().setRunning(true);

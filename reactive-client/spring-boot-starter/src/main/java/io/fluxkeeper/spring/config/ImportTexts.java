@@ -4,6 +4,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.spring.StarterThreads;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,7 +36,7 @@ record ImportTexts(Map<ZnodePath, String> byPath, List<ZnodePath> kept) {
                     unusable.forEach(znode -> merged.put(znode, byPath.get(znode)));
                     return new ImportTexts(merged, unusable);
                 })
-                .subscribeOn(ImportThreads.SCHEDULER);
+                .subscribeOn(StarterThreads.SCHEDULER);
     }
 
     /** Emits a znode that a snapshot lacks only because of an ACL. An observation reports such a znode as deleted. */

@@ -5,6 +5,7 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.spring.SetupException;
+import io.fluxkeeper.spring.StarterThreads;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -114,7 +115,7 @@ public final class ZnodePropertySource extends MapPropertySource {
     private Mono<ZnodePropertySource> parse(ZnodePath top, ImportTexts next) {
         return Mono.fromSupplier(() -> new ZnodePropertySource(
                         imported, Found.ZNODES, next, PropertyLayout.read(imported, top, next.byPath()), false))
-                .subscribeOn(ImportThreads.SCHEDULER);
+                .subscribeOn(StarterThreads.SCHEDULER);
     }
 
     /** Whether a znode of its own, rather than a document, defines a property below this name. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.spring.discovery;
 
+import io.fluxkeeper.spring.StarterThreads;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -10,7 +11,6 @@ import org.springframework.context.SmartLifecycle;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** Publishes a {@link HeartbeatEvent} when any service changes. Spring Cloud Gateway then rebuilds its routes. */
 final class HeartbeatPublisher implements SmartLifecycle {
@@ -39,7 +39,7 @@ final class HeartbeatPublisher implements SmartLifecycle {
                 .changes()
                 .switchMap(change -> Mono.just(0L).concatWith(Mono.delay(REPEAT_DELAY)))
                 .onBackpressureLatest()
-                .publishOn(Schedulers.boundedElastic(), 1)
+                .publishOn(StarterThreads.SCHEDULER, 1)
                 .subscribe(
                         change -> publish(),
                         failed -> LOG.warn(

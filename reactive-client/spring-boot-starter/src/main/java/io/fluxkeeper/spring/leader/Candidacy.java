@@ -6,6 +6,7 @@ import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.spring.StarterThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +19,6 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * This instance's candidacy in one election. A leadership term always begins on the client's event loop. The term can
@@ -122,7 +122,7 @@ final class Candidacy {
     void leaveWhenIdle(long blockingDeadline, long monoDeadline) {
         currentTask()
                 .ifPresentOrElse(
-                        task -> Schedulers.boundedElastic().schedule(() -> {
+                        task -> StarterThreads.SCHEDULER.schedule(() -> {
                             task.awaitIdle(blockingDeadline, monoDeadline);
                             leaveUnlessUsedDirectly();
                         }),

@@ -5,6 +5,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.spring.SetupException;
+import io.fluxkeeper.spring.StarterThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Manages the leader elections ("offices") that this instance takes part in while the application runs. Thread-safe.
@@ -42,7 +42,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private final Duration gracePeriod;
     private final Duration phaseTimeout;
     private final ApplicationContext context;
-    private final Scheduler.Worker announcer = Schedulers.boundedElastic().createWorker();
+    private final Scheduler.Worker announcer = StarterThreads.SCHEDULER.createWorker();
     private final Map<String, Candidacy> candidacies = new ConcurrentSkipListMap<>();
     private final Sinks.Many<String> names = Sinks.many().replay().all();
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.TypedZnode;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.support.CopyState;
@@ -101,9 +102,12 @@ public final class Setting<T> {
         return Flux.defer(() -> {
             SettingCodec<T> codec = codec(client);
             AtomicReference<@Nullable T> last = new AtomicReference<>();
+            HiddenChildren hidden = new HiddenChildren(client, znode -> SubtreeJson.isField(path, type, znode));
             MapEntries<T> entries = new MapEntries<>(codec, onInvalid);
-            return ObservedData.latest(
-                            RetryPolicy.observe(client, spec.includingData()), new HiddenChildren(client)::mark)
+            Flux<TreeEvent> events = RetryPolicy.observe(client, spec.includingData());
+            return (tree
+                            ? ObservedData.latest(events.doOnNext(hidden::onEvent), hidden::mark)
+                            : ObservedData.latest(events))
                     .map(znodes -> {
                         if (!entries.isComplete()) {
                             last.set(null);

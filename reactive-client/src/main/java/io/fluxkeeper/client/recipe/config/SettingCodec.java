@@ -54,7 +54,7 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) implements ValueForm
         }
         if (data == ObservedData.HIDDEN) {
             throw new InvalidSettingException(
-                    path.value(), "is incomplete, because the ACL of " + znode + " no longer grants READ", null);
+                    path.value(), "is incomplete, because the ACL of " + znode + " does not grant READ", null);
         }
     }
 

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
@@ -51,6 +52,19 @@ final class SubtreeJson {
                 action.accept(child, reflected(mapped));
             }
         }
+    }
+
+    /** Whether the znode would fill a field of an object, rather than be an entry of a map or be ignored. */
+    static boolean isField(ZnodePath top, Type type, ZnodePath znode) {
+        JavaType owner = typeAt(top, type, Objects.requireNonNull(znode.parent()));
+        return !owner.isMapLikeType() && !fieldTypes(owner).apply(znode.name()).equals(TypeFactory.unknownType());
+    }
+
+    private static JavaType typeAt(ZnodePath top, Type type, ZnodePath znode) {
+        return znode.equals(top)
+                ? TYPES.constructType(type)
+                : fieldTypes(typeAt(top, type, Objects.requireNonNull(znode.parent())))
+                        .apply(znode.name());
     }
 
     /** A codec need not know Jackson 2's types. */

@@ -63,6 +63,21 @@ class SettingsTest {
     }
 
     @Test
+    void theSubscriberOfALargeSubtreeIsNotInterruptedByItsOwnCancellation() {
+        FluxkeeperClient client = fluxkeeper.client();
+        Flux.range(0, 150).flatMap(n -> client.at("/large/" + n).put(n)).blockLast(SOON);
+
+        Boolean interrupted = client.at("/large")
+                .as(Integer.class)
+                .childValues()
+                .next()
+                .map(_ -> Thread.currentThread().isInterrupted())
+                .block(SOON);
+
+        assertThat(interrupted).isFalse();
+    }
+
+    @Test
     void liveValueTracksChangesUntilItIsClosed() {
         FluxkeeperClient client = fluxkeeper.client();
         Setting<Integer> setting = Setting.of("/live/pace", Integer.class);

@@ -180,6 +180,36 @@ class LocalCopiesTest {
     }
 
     @Test
+    void aFieldThatIsUnreadableFromTheStartOrForAMomentIsNeverZero() {
+        simulate((ensemble, client) -> {
+            ensemble.await(client.at("/range/low")
+                    .put(1)
+                    .then(client.at("/range/high").put(100))
+                    .then(client.at("/range/other").put(0)));
+            ensemble.await(client.at("/range/high")
+                    .setAcl(UNREADABLE)
+                    .and(client.at("/range/other").setAcl(UNREADABLE)));
+            List<Range> seen = new ArrayList<>();
+            List<String> reported = new ArrayList<>();
+            Setting.of("/range", Range.class)
+                    .whenInvalid(invalid -> reported.add(invalid.getMessage()))
+                    .treeValues(client)
+                    .subscribe(seen::add);
+            ensemble.runUntil(() -> !reported.isEmpty() || !seen.isEmpty());
+            ensemble.await(client.at("/range/high").setAcl(List.of(Acl.OPEN)));
+            ensemble.runUntil(() -> !seen.isEmpty());
+
+            ensemble.await(client.at("/range/high")
+                    .setAcl(UNREADABLE)
+                    .and(client.at("/range/high").setAcl(List.of(Acl.OPEN))));
+            ensemble.await(client.at("/range/low").set(2));
+            ensemble.runUntil(() -> seen.getLast().low() == 2);
+
+            assertThat(seen).containsOnly(new Range(1, 100), new Range(2, 100));
+        });
+    }
+
+    @Test
     void aCacheFailsBeforeItIsReady() {
         simulate((ensemble, client) -> {
             ensemble.await(client.at("/a/b").put(5));
