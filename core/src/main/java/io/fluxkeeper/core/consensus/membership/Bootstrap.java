@@ -290,7 +290,7 @@ public final class Bootstrap {
                 proposed = status.ensembleId();
             }
         }
-        if (!othersAreNew || ensemble.foreign().isClaimed() || backupConflict() != null) {
+        if (!othersAreNew || backupConflict() != null) {
             ensemble.foreign().restartLeaseWait();
             return;
         }

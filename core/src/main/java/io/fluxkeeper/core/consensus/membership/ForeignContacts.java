@@ -69,6 +69,9 @@ public final class ForeignContacts {
     public void tick() {
         now++;
         contacts.values().removeIf(contact -> contact.expiresAt <= now);
+        if (isClaimed()) {
+            restartLeaseWait();
+        }
     }
 
     /** The number of peers that are known to have another ensemble's data. */
@@ -83,7 +86,7 @@ public final class ForeignContacts {
     }
 
     boolean allowsBootstrap() {
-        return now >= bootstrapNotBefore && now >= leasesOverAt && !isClaimed();
+        return now >= leasesOverAt && now >= bootstrapNotBefore && !isClaimed();
     }
 
     /** Why {@link #allowsBootstrap} is false. */
