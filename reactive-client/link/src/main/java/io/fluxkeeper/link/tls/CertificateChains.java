@@ -74,7 +74,7 @@ final class CertificateChains {
         }
     }
 
-    private static boolean keyMatches(PrivateKey key, PublicKey certified) {
+    static boolean keyMatches(PrivateKey key, PublicKey certified) {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";

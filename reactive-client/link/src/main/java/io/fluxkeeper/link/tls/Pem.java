@@ -26,7 +26,7 @@ final class Pem {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
-    private record Block(String kind, byte[] content) {}
+    record Block(String kind, byte[] content) {}
 
     private Pem() {}
 
@@ -44,7 +44,7 @@ final class Pem {
         return certificates;
     }
 
-    private static X509Certificate certificate(Path file, byte[] content) {
+    static X509Certificate certificate(Object file, byte[] content) {
         try {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(content));
@@ -106,7 +106,7 @@ final class Pem {
      * Parses a PKCS#8 key by trying each key algorithm in turn. {@code KeyFactory} must be told the algorithm and does
      * not detect it from the data.
      */
-    private static PrivateKey key(Path file, byte[] pkcs8) {
+    static PrivateKey key(Object file, byte[] pkcs8) {
         GeneralSecurityException first = null;
         for (String algorithm : List.of("RSA", "EC", "EdDSA", "RSASSA-PSS")) {
             try {
@@ -120,8 +120,12 @@ final class Pem {
     }
 
     private static List<Block> blocks(Path file) {
+        return blocks(file, text(file));
+    }
+
+    static List<Block> blocks(Object file, String text) {
         List<Block> blocks = new ArrayList<>();
-        Matcher block = BLOCK.matcher(text(file));
+        Matcher block = BLOCK.matcher(text);
         while (block.find()) {
             String body = block.group(2);
             if (body.contains("Proc-Type: 4,ENCRYPTED")) {
@@ -141,7 +145,7 @@ final class Pem {
      * Reads the file as text. A file that starts with a UTF-16 byte order mark is decoded as UTF-16, because some
      * Windows editors save files that way.
      */
-    private static String text(Path file) {
+    static String text(Path file) {
         byte[] bytes = TlsFiles.read(file);
         boolean wide = bytes.length > 1
                 && ((bytes[0] & 0xff) == 0xff && (bytes[1] & 0xff) == 0xfe

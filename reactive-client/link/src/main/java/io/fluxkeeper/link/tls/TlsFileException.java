@@ -1,6 +1,5 @@
 package io.fluxkeeper.link.tls;
 
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** A TLS file is unusable. The message names the file and the reason. */
@@ -9,8 +8,9 @@ public final class TlsFileException extends IllegalArgumentException {
 
     static final String WRONG_PASSWORD = "the password is missing or wrong";
 
-    TlsFileException(Path file, String why, @Nullable Throwable cause) {
-        super(file + " " + why, cause);
+    /** @param source the file, or a description of text that came from elsewhere */
+    TlsFileException(Object source, String why, @Nullable Throwable cause) {
+        super(source + " " + why, cause);
     }
 
     /**
