@@ -5,6 +5,7 @@ import io.fluxkeeper.client.connection.Credential;
 import io.fluxkeeper.client.session.CallObserver;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.link.tls.ClientTls;
+import io.fluxkeeper.link.tls.PinnedLogin;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -105,6 +106,14 @@ public record ClientOptions(
         return credentials.stream()
                 .flatMap(credential -> Stream.ofNullable(credential.latest()))
                 .toList();
+    }
+
+    /** Returns the token or secret among the credentials, or null. */
+    public @Nullable PinnedLogin pinnedLogin() {
+        return credentials.stream()
+                .flatMap(credential -> Stream.ofNullable(credential.pinned()))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the options of the read-only connection that a client with these options uses for stale reads. */

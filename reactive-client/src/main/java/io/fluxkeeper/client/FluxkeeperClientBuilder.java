@@ -16,6 +16,7 @@ import io.fluxkeeper.core.binary.JacksonModules;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.link.tls.ClientTls;
 import io.fluxkeeper.link.tls.Password;
+import io.fluxkeeper.link.tls.PinnedLogin;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -53,6 +55,7 @@ public final class FluxkeeperClientBuilder {
     private Duration keepAliveTimeout = Duration.ofSeconds(10);
     private int pendingWritesMax = 10_000;
     private int pendingReadsMax = 10_000;
+    private @Nullable PinnedLogin login;
     private boolean tlsEnabled;
     private @Nullable Path caFile;
     private Password keyPassword = Password.NONE;
@@ -141,6 +144,59 @@ public final class FluxkeeperClientBuilder {
      */
     public FluxkeeperClientBuilder sessionTimeout(Duration timeout) {
         sessionTimeout = timeout;
+        return this;
+    }
+
+    /**
+     * Connects to an ensemble that has a secret, with the line that {@code fluxkeeper users token} prints. The client
+     * uses TLS, and sends the token only after it has verified the peer against the CA that the token identifies. The
+     * options {@link #tls(Path)}, {@link #certificate} and {@link #tlsServerName} are then not used. Replaces an
+     * earlier token or secret.
+     *
+     * @throws IllegalArgumentException if the text is not such a token
+     */
+    public FluxkeeperClientBuilder token(String token) {
+        return pinnedLogin(PinnedLogin.ofToken(Objects.requireNonNull(token, "token")));
+    }
+
+    /**
+     * Like {@link #token}, but reads a file, now and again for each connection, so that a running client survives the
+     * rotation of its token and of the secret. If a later read fails, the client keeps its previous token.
+     *
+     * @throws IllegalArgumentException if the file is unreadable or has no token
+     */
+    public FluxkeeperClientBuilder tokenFile(Path file) {
+        return pinnedLogin(PinnedLogin.ofTokenFile(file));
+    }
+
+    /**
+     * Takes the {@link #token} from the environment variable {@code FLUXKEEPER_TOKEN}, or the {@link #tokenFile} from
+     * {@code FLUXKEEPER_TOKEN_FILE}.
+     *
+     * @throws IllegalArgumentException unless exactly one of them is set, and gives a token
+     */
+    public FluxkeeperClientBuilder tokenFromEnvironment() {
+        return pinnedLogin(PinnedLogin.ofEnvironment(System.getenv()));
+    }
+
+    /**
+     * Like {@link #tokenFile}, but connects as an operator, with the ensemble's secret. An application should have a
+     * token instead, because the secret also lets its holder pose as a peer. Add {@link #tls(Path)} only if the peers
+     * serve clients with certificates of their own.
+     *
+     * @throws IllegalArgumentException if the file is unreadable or not a secret
+     */
+    public FluxkeeperClientBuilder secretFile(Path file) {
+        return pinnedLogin(PinnedLogin.ofSecret(file));
+    }
+
+    /**
+     * Uses a token or secret that is already loaded. Not part of the API.
+     *
+     * @hidden
+     */
+    public FluxkeeperClientBuilder pinnedLogin(@Nullable PinnedLogin loaded) {
+        login = loaded;
         return this;
     }
 
@@ -483,6 +539,9 @@ public final class FluxkeeperClientBuilder {
      * @throws IllegalArgumentException if an option is invalid
      */
     ClientOptions options() {
+        PinnedLogin pinned = login != null && login.operatorToken() != null && tlsEnabled
+                ? login.verifiedBy(Objects.requireNonNull(tls()))
+                : login;
         return new ClientOptions(
                 addresses,
                 session,
@@ -496,8 +555,9 @@ public final class FluxkeeperClientBuilder {
                 pendingWritesMax,
                 pendingReadsMax,
                 lasting,
-                credentials,
-                tls(),
+                Stream.concat(Stream.ofNullable(pinned).map(Credential::new), credentials.stream())
+                        .toList(),
+                pinned == null ? tls() : pinned.tls(),
                 observer,
                 learnsPeers);
     }

@@ -6,6 +6,9 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Account;
 import io.fluxkeeper.core.znode.PasswordHash;
 import io.fluxkeeper.core.znode.Users;
+import io.fluxkeeper.link.tls.KeyPin;
+import io.fluxkeeper.link.tls.PinnedLogin;
+import io.fluxkeeper.link.tls.Token;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -106,7 +109,8 @@ public final class UserAccounts {
     }
 
     /**
-     * Creates a token with which the user can authenticate instead of the password.
+     * Creates a token with which the user can authenticate instead of the password. If this client has connected with
+     * a secret or a token, the result also identifies the ensemble, as {@link FluxkeeperClientBuilder#token} requires.
      *
      * @param tokenName a label, such as the program that uses the token; an existing token of that name is revoked
      * @return the token, which cannot be retrieved again
@@ -135,11 +139,18 @@ public final class UserAccounts {
                                 }
                                 return account.withToken(tokenName, token);
                             }))
-                            .map(before ->
-                                    new IssuedToken(token, before.tokens().containsKey(tokenName)));
+                            .map(before -> new IssuedToken(
+                                    textOf(name, token), before.tokens().containsKey(tokenName)));
                 })
                 // SecureRandom reads a file and may block, so it must not run on the event loop.
                 .subscribeOn(Schedulers.boundedElastic());
+    }
+
+    private String textOf(String name, String token) {
+        PinnedLogin login = client.session().options().pinnedLogin();
+        return login == null || login.authorities().isEmpty()
+                ? token
+                : new Token(name, token, KeyPin.of(login.authorities().getFirst())).text();
     }
 
     /** Revokes a token and closes the connections authenticated with it. Does nothing if there is no such token. */

@@ -11,6 +11,7 @@ import io.rsocket.transport.ClientTransport;
 import io.rsocket.transport.netty.TcpDuplexConnection;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class LinkTransport implements ClientTransport {
     private final int frameBytesMax;
     private final @Nullable ClientTls tls;
     private final Function<Connection, DuplexConnection> withKeepAlive;
+    private volatile List<X509Certificate> serverChain = List.of();
 
     /**
      * @param host the address to connect to. Pass it unresolved, so that the name is looked up for each connection
@@ -113,12 +115,18 @@ public final class LinkTransport implements ClientTransport {
         return (tls == null ? addresses : tls.reloadIfChanged().then(addresses)).flatMap(this::connectToOneOf);
     }
 
+    /** The certificates that the server of the latest connection has presented; empty without TLS. */
+    public List<X509Certificate> serverChain() {
+        return serverChain;
+    }
+
     private Mono<DuplexConnection> connectToOneOf(List<InetSocketAddress> addresses) {
         return Mono.<Connection>create(sink -> loop.execute(new Dialling(addresses, sink)::begin))
                 .handle((tcp, sink) -> {
                     if (tcp.isDisposed()) { // closed immediately, e.g. by a port forwarder without a backend
                         sink.error(new ClosedChannelException());
                     } else {
+                        serverChain = ClientTls.serverChain(tcp.channel());
                         sink.next(withKeepAlive.apply(tcp));
                     }
                 });

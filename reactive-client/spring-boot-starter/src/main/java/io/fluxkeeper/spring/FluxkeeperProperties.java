@@ -32,6 +32,8 @@ import org.springframework.util.StringUtils;
  * @param password Password or token to authenticate with.
  * @param authScheme Authentication scheme: "user" for a user of the ensemble, or "digest".
  * @param passwordFile File whose first line is the password or token, instead of "password". It is read again for each connection.
+ * @param token Token that "fluxkeeper users token" prints for an ensemble with a secret. It needs no user name and no TLS settings.
+ * @param tokenFile File with the token, instead of "token". It is read again for each connection.
  */
 @ConfigurationProperties(FluxkeeperProperties.PREFIX)
 public record FluxkeeperProperties(
@@ -46,7 +48,9 @@ public record FluxkeeperProperties(
         @Nullable String password,
         @DefaultValue("user") String authScheme,
         @DefaultValue Tls tls,
-        @Nullable String passwordFile) {
+        @Nullable String passwordFile,
+        @Nullable String token,
+        @Nullable String tokenFile) {
     public static final String PREFIX = "fluxkeeper";
 
     @ConstructorBinding
@@ -58,12 +62,15 @@ public record FluxkeeperProperties(
                 != (StringUtils.hasLength(password) || StringUtils.hasLength(passwordFile))) {
             throw new IllegalArgumentException("set both fluxkeeper.username and fluxkeeper.password, or neither");
         }
+        if (StringUtils.hasLength(token) && StringUtils.hasLength(tokenFile)) {
+            throw new IllegalArgumentException("set fluxkeeper.token or fluxkeeper.token-file, but not both");
+        }
         if (shutdownTimeout.isNegative()) {
             throw new IllegalArgumentException("fluxkeeper.shutdown-timeout must be 0 or more, not " + shutdownTimeout);
         }
     }
 
-    /** Creates settings without a password file. */
+    /** Creates settings without a password file or token. */
     public FluxkeeperProperties(
             boolean enabled,
             List<String> addresses,
@@ -88,6 +95,8 @@ public record FluxkeeperProperties(
                 password,
                 authScheme,
                 tls,
+                null,
+                null,
                 null);
     }
 
@@ -156,7 +165,7 @@ public record FluxkeeperProperties(
     /**
      * Returns a new client builder configured with these properties.
      *
-     * @throws IllegalArgumentException if an address or the root is invalid
+     * @throws IllegalArgumentException if an address, the root or the token is invalid
      */
     public FluxkeeperClientBuilder clientBuilder() {
         FluxkeeperClientBuilder builder = FluxkeeperClient.builder()
@@ -170,6 +179,11 @@ public record FluxkeeperProperties(
             builder.authenticate(authScheme, () -> username + ":" + readPassword(file));
         } else if (StringUtils.hasLength(username)) {
             builder.authenticate(authScheme, username + ":" + password);
+        }
+        if (token != null && !token.isEmpty()) {
+            builder.token(token);
+        } else if (tokenFile != null && !tokenFile.isEmpty()) {
+            builder.tokenFile(Path.of(tokenFile));
         }
         if (tls.wanted()) {
             tls.applyTo(builder);
@@ -190,7 +204,7 @@ public record FluxkeeperProperties(
         }
     }
 
-    /** Describes the ensemble by its addresses. The password is never included. */
+    /** Describes the ensemble by its addresses. Credentials are never included. */
     @Override
     public String toString() {
         return "Fluxkeeper at " + String.join(",", addresses);

@@ -15,8 +15,11 @@ import io.rsocket.transport.ClientTransport;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
@@ -70,7 +73,7 @@ public final class Connector {
         if (simulated != null) {
             return simulated.transport(address, keepAlive, attempt);
         }
-        return new LinkTransport(
+        LinkTransport transport = new LinkTransport(
                 InetSocketAddress.createUnresolved(address.host(), address.port()),
                 address.ips().isEmpty()
                         ? loop.names()
@@ -84,6 +87,8 @@ public final class Connector {
                 keepAlive,
                 attempt,
                 tls);
+        attempt.serverChain = transport::serverChain;
+        return transport;
     }
 
     /** Returns the error for a peer that answered the connection's setup, but not its first request. */
@@ -107,6 +112,7 @@ public final class Connector {
         private final Consumer<Link> connected;
         private final Consumer<Throwable> failed;
         private final Disposable timeout;
+        private Supplier<List<X509Certificate>> serverChain = List::of;
         private boolean onFirstBytes;
         private boolean finished;
         private @Nullable Link link;
@@ -129,7 +135,7 @@ public final class Connector {
                 if (finished) {
                     rsocket.dispose();
                 } else {
-                    link = new Link(address, rsocket, loop);
+                    link = new Link(address, rsocket, loop, serverChain.get());
                     rsocket.onClose()
                             .subscribe(
                                     closed -> {}, this::hookOnError, () -> hookOnError(new ClosedChannelException()));

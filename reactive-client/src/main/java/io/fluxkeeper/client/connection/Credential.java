@@ -1,8 +1,11 @@
 package io.fluxkeeper.client.connection;
 
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.link.tls.PinnedLogin;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -15,7 +18,7 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** A client's credential, which is either fixed or read again for each connection. Thread-safe. */
+/** A client's credential, which is fixed, read again for each connection, or pinned to a CA. Thread-safe. */
 public final class Credential {
     private static final Logger LOG = LoggerFactory.getLogger(Credential.class);
 
@@ -24,6 +27,7 @@ public final class Credential {
 
     private final String scheme;
     private final @Nullable Supplier<String> source;
+    private final @Nullable PinnedLogin pinned;
 
     /** The running call of the source, if any. Connections share it, so a source that hangs takes only one thread. */
     private final AtomicReference<@Nullable Mono<Void>> reading = new AtomicReference<>();
@@ -34,16 +38,28 @@ public final class Credential {
     public Credential(String scheme, String value) {
         this.scheme = scheme;
         this.source = null;
-        this.latest = request(value);
+        this.pinned = null;
+        this.latest = request(scheme, value);
+    }
+
+    public Credential(PinnedLogin pinned) {
+        this.scheme = "";
+        this.source = null;
+        this.pinned = pinned;
     }
 
     /** @param source may block */
     public Credential(String scheme, Supplier<String> source) {
         this.scheme = Objects.requireNonNull(scheme, "scheme");
         this.source = Objects.requireNonNull(source, "credential");
+        this.pinned = null;
     }
 
-    private ClientRequest.Authenticate request(String value) {
+    public @Nullable PinnedLogin pinned() {
+        return pinned;
+    }
+
+    private static ClientRequest.Authenticate request(String scheme, String value) {
         return new ClientRequest.Authenticate(scheme, value.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -56,8 +72,18 @@ public final class Credential {
     public Disposable read(
             ClientLoop loop,
             Duration connectTimeout,
+            List<X509Certificate> serverChain,
             Consumer<ClientRequest.Authenticate> send,
             Consumer<Throwable> failed) {
+        if (pinned != null) {
+            try {
+                PinnedLogin.Login login = pinned.loginAt(serverChain);
+                send.accept(request(login.scheme(), login.credential()));
+            } catch (PinnedLogin.OtherCaException replacedSinceHandshake) {
+                failed.accept(replacedSinceHandshake);
+            }
+            return Disposables.disposed();
+        }
         if (source == null) {
             send.accept(Objects.requireNonNull(latest));
             return Disposables.disposed();
@@ -92,7 +118,7 @@ public final class Credential {
 
     private void call(Supplier<String> from) {
         try {
-            latest = request(Objects.requireNonNull(from.get(), "the supplier returned null"));
+            latest = request(scheme, Objects.requireNonNull(from.get(), "the supplier returned null"));
             failure = null;
         } catch (RuntimeException | Error unreadable) {
             if (failure == null) {

@@ -13,6 +13,8 @@ import io.rsocket.RSocket;
 import io.rsocket.exceptions.ConnectionCloseException;
 import io.rsocket.util.ByteBufPayload;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,7 @@ public final class Link {
     static final int OWN_STREAMS_MAX = 1_000;
 
     private final Address address;
+    private final List<X509Certificate> serverChain;
     private final RSocket rsocket;
     private final ClientLoop loop;
     private final PipelineRequester pipeline;
@@ -56,8 +59,9 @@ public final class Link {
     private boolean closed;
     private @Nullable Throwable violation;
 
-    Link(Address address, RSocket rsocket, ClientLoop loop) {
+    Link(Address address, RSocket rsocket, ClientLoop loop, List<X509Certificate> serverChain) {
         this.address = address;
+        this.serverChain = serverChain;
         this.rsocket = rsocket;
         this.loop = loop;
         this.pipeline = new PipelineRequester(this, rsocket);
@@ -65,6 +69,11 @@ public final class Link {
 
     public Address address() {
         return address;
+    }
+
+    /** The certificates that the peer has presented; empty without TLS. */
+    public List<X509Certificate> serverChain() {
+        return serverChain;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.fluxkeeper.client.connection;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.link.tls.PinnedLogin;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.rsocket.RSocketErrorException;
@@ -27,6 +28,9 @@ public final class StreamErrors {
     /** Starts the answer of a peer that waits to take over from ZooKeeper. That answer is a status, not an error. */
     public static final String STANDBY = "on standby: ";
 
+    /** Occurs in a peer's answer to a plaintext client. */
+    private static final String TLS_REQUIRED = "requires TLS";
+
     private StreamErrors() {}
 
     /** Decodes the peer's error response; null if the error is not an API error. */
@@ -42,7 +46,10 @@ public final class StreamErrors {
     /** Describes the error for users, without class names or generated addresses. */
     public static String describe(Throwable error) {
         String message = error.getMessage();
-        if (error instanceof ConnectException) {
+        Throwable other = otherCa(error);
+        if (other != null) {
+            return String.valueOf(other.getMessage());
+        } else if (error instanceof ConnectException) {
             return "connection refused";
         } else if (error instanceof UnknownHostException) {
             return "unknown host " + message;
@@ -72,7 +79,21 @@ public final class StreamErrors {
 
     /** Whether the failure is permanent, so that retrying this address cannot succeed. */
     public static boolean isPermanent(Throwable error) {
-        return error instanceof SetupException || error instanceof DecoderException || isUntrustedCertificate(error);
+        return error instanceof SetupException
+                || error instanceof DecoderException
+                || isUntrustedCertificate(error)
+                || otherCa(error) != null;
+    }
+
+    /** Whether the peer has ended the handshake or the setup because the client has no token or secret for it. */
+    public static boolean needsLogin(Throwable error) {
+        return otherCa(error) != null
+                || error instanceof SetupException
+                        && String.valueOf(error.getMessage()).contains(TLS_REQUIRED);
+    }
+
+    private static @Nullable Throwable otherCa(@Nullable Throwable error) {
+        return error == null || error instanceof PinnedLogin.OtherCaException ? error : otherCa(error.getCause());
     }
 
     private static boolean isUntrustedCertificate(Throwable error) {

@@ -20,15 +20,27 @@ public record Context(String name, SortedMap<String, String> values) {
     public static final String CONNECT = "connect";
     public static final String AUTH = "auth";
     public static final String TOKEN_FILE = "token-file";
+    public static final String SECRET = "secret";
+    public static final String SECRET_VARIABLE = "FLUXKEEPER_SECRET_FILE";
     public static final String PASSWORD_FILE = "password-file";
     public static final String PASSWORD_VARIABLE = "password-variable";
 
     /** All keys, in display order. */
     public static final List<String> KEYS = List.of(
-            CONNECT, "tls", "ca", "cert", "key", "server-name", AUTH, PASSWORD_FILE, PASSWORD_VARIABLE, TOKEN_FILE);
+            CONNECT,
+            "tls",
+            "ca",
+            "cert",
+            "key",
+            "server-name",
+            AUTH,
+            PASSWORD_FILE,
+            PASSWORD_VARIABLE,
+            TOKEN_FILE,
+            SECRET);
 
     /** The keys whose values are file names. */
-    public static final List<String> FILES = List.of("ca", "cert", "key", PASSWORD_FILE, TOKEN_FILE);
+    public static final List<String> FILES = List.of("ca", "cert", "key", PASSWORD_FILE, TOKEN_FILE, SECRET);
 
     /** Maps option names to the environment variables that can also set them. */
     public static final Map<String, String> VARIABLES = Map.of(

@@ -197,6 +197,9 @@ final class SessionAttacher {
         if (permanentFailures >= addresses.size() && !listener.onPermanentFailure()) {
             return;
         }
+        if (permanentFailures >= addresses.size() && lastFailure != null && StreamErrors.needsLogin(lastFailure)) {
+            authFailure = ServerReply.Refused.of(Zxid.ZERO, ErrorCode.NO_AUTH, StreamErrors.describe(lastFailure));
+        }
         if (failures == addresses.size() && roundRefusal == null && !listener.isReadOnly()) {
             LOG.warn(
                     "no peer can be reached; the client keeps trying all peers. Last error: {}",
@@ -357,6 +360,7 @@ final class SessionAttacher {
                         .read(
                                 loop,
                                 peerTimeout,
+                                found.serverChain(),
                                 request -> found.request(
                                         Routes.AUTHENTICATE,
                                         request,

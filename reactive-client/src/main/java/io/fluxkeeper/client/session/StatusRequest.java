@@ -53,7 +53,8 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
 
     /**
      * Whether to send the credentials before the status request. The first attempt is anonymous, because an unhealthy
-     * peer may be unable to verify credentials. This flag is set if that attempt fails.
+     * peer may be unable to verify credentials. This flag is set if that attempt fails, and from the start for
+     * an ensemble with a secret, which would reject it.
      */
     private boolean authenticating;
 
@@ -79,6 +80,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
         this.address = address;
         this.followUp = followUp;
         this.credentials = options.credentials();
+        this.authenticating = options.pinnedLogin() != null;
     }
 
     /**
@@ -150,6 +152,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
                     .read(
                             loop,
                             queryTimeout,
+                            connected.serverChain(),
                             request ->
                                     connected.request(Routes.AUTHENTICATE, request, next, new AuthHandler(connected)),
                             this::lost));

@@ -17,7 +17,8 @@ class CredentialTest {
 
     private CompletableFuture<ClientRequest.Authenticate> read(Credential credential) {
         CompletableFuture<ClientRequest.Authenticate> sent = new CompletableFuture<>();
-        loop.execute(() -> credential.read(loop, Duration.ofMillis(30), sent::complete, sent::completeExceptionally));
+        loop.execute(() ->
+                credential.read(loop, Duration.ofMillis(30), List.of(), sent::complete, sent::completeExceptionally));
         return sent.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS);
     }
 

@@ -48,7 +48,7 @@ class PipelineRequesterTest {
 
     private final ClientLoop loop = ClientLoop.next(null);
     private final Peer peer = new Peer();
-    private final Link link = new Link(new Address("a", 1), peer, loop);
+    private final Link link = new Link(new Address("a", 1), peer, loop, List.of());
     private final ConcurrentLinkedQueue<String> heard = new ConcurrentLinkedQueue<>();
 
     @AfterEach
@@ -154,7 +154,7 @@ class PipelineRequesterTest {
         Set<String> together = new TreeSet<>();
         for (Routes.Route<?, ?> route : CompactCodec.ROUTES) {
             Peer other = new Peer();
-            onLoop(() -> new Link(new Address("a", 1), other, loop)
+            onLoop(() -> new Link(new Address("a", 1), other, loop, List.of())
                     .request(route, new ClientRequest.Sync(ReadStamp.NONE), 3, new Ear("a")));
             String sent = other.sent.get(0).get(0);
             (sent.startsWith("alone: ") ? alone : together).add(route.name());
@@ -265,7 +265,7 @@ class PipelineRequesterTest {
         byte[] shorter = {0, 0, 7, 0, 0, 0, 1, 0, 0, 0};
         for (byte[] wrong : List.of(entry(9, 0, SYNCED), longer, shorter, new byte[] {0, 0})) {
             Peer other = new Peer();
-            Link left = new Link(new Address("a", 1), other, loop);
+            Link left = new Link(new Address("a", 1), other, loop, List.of());
             heard.clear();
             onLoop(() -> left.request(Routes.ZNODE_SYNC, new ClientRequest.Sync(ReadStamp.NONE), 3, new Ear("a")));
             onLoop(() -> other.answer(wrong));
@@ -320,7 +320,7 @@ class PipelineRequesterTest {
         assertThat(peer.closed).isTrue();
 
         Peer other = new Peer();
-        Link second = new Link(new Address("a", 1), other, loop);
+        Link second = new Link(new Address("a", 1), other, loop, List.of());
         onLoop(() -> second.request(Routes.ZNODE_SYNC, new ClientRequest.Sync(ReadStamp.NONE), 3, new Ear("b")));
         onLoop(() -> other.incoming.tryEmitComplete());
         onLoop(() -> {});

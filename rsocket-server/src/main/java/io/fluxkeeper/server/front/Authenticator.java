@@ -14,6 +14,7 @@ import io.fluxkeeper.core.znode.Account;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.link.tls.Token;
 import io.fluxkeeper.server.loop.Mailbox;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -198,7 +199,8 @@ public final class Authenticator {
                 }
             }
             Credential byPassword = new Credential(user, created, null, reply.zxid());
-            String token = account.tokenHash(secret);
+            Token pinned = Token.tryParse(user + ":" + secret);
+            String token = account.tokenHash(pinned == null ? secret : pinned.value());
             if (token != null) {
                 succeed(new Credential(user, created, token, reply.zxid()));
                 return;

@@ -4,20 +4,26 @@ import io.fluxkeeper.client.options.Context;
 import io.fluxkeeper.client.options.ContextException;
 import io.fluxkeeper.client.options.ContextFile;
 import io.fluxkeeper.client.options.Durations;
+import io.fluxkeeper.client.options.TokenChoice;
 import io.fluxkeeper.link.tls.Password;
+import io.fluxkeeper.link.tls.PinnedLogin;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.migration.Tool;
 import io.fluxkeeper.server.tls.HostnameMatcher;
 import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.file.Files;
+import java.net.URLConnection;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -63,9 +69,15 @@ final class AdminPortOptions {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "The token file: operator.token in the peer's data directory, or a file"
-                    + " with an operator's NAME:TOKEN.")
+            description = "A file with the token of a user listed in access.super, or operator.token in the peer's"
+                    + " data directory. Default: FLUXKEEPER_TOKEN or FLUXKEEPER_TOKEN_FILE")
     private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--secret",
+            paramLabel = "FILE",
+            description = "The ensemble's secret. Default: FLUXKEEPER_SECRET_FILE")
+    private @Nullable Path secret;
 
     @Option(names = "--tls", description = "Connect over TLS, using Java's default trust store.")
     private boolean tls;
@@ -104,6 +116,7 @@ final class AdminPortOptions {
     private @Nullable CommandSpec command;
 
     private Context context = new Context("", new TreeMap<>());
+    private @Nullable PinnedLogin login;
 
     String address() {
         return address;
@@ -121,13 +134,19 @@ final class AdminPortOptions {
                         ContextFile.read(ContextFile.location(System.getenv())).get(contextName);
             }
             timeoutMillis = (int) Math.max(1, Durations.timeout(timeout).toMillis());
-            token = token();
+            TokenChoice choice = tokenChoice();
+            login = choice.login();
+            token = choice.unpinned() == null ? userToken() : choice.unpinned().get();
+            if (login != null && login.operatorToken() != null && tlsFiles() != null) {
+                token = login.operatorToken(); // the peer has a certificate of its own
+                login = null;
+            }
         } catch (ContextException | IllegalArgumentException wrong) {
             throw new ParameterException(
                     Objects.requireNonNull(command).commandLine(), String.valueOf(wrong.getMessage()), wrong);
         }
-        TlsFiles files = tlsFiles();
-        URI page = URI.create((files == null ? "http://" : "https://") + address + path);
+        TlsFiles files = login == null ? tlsFiles() : null;
+        URI page = URI.create((files == null && login == null ? "http://" : "https://") + address + path);
         if (page.getPort() < 0) {
             throw new Tool.UsageException("--admin must be HOST:PORT, not " + address);
         }
@@ -136,10 +155,8 @@ final class AdminPortOptions {
         connection.setReadTimeout(timeoutMillis);
         connection.setInstanceFollowRedirects(false);
         connection.setRequestProperty("Accept", "*/*");
-        if (files != null
-                && connection instanceof HttpsURLConnection https
-                && files.forClient() instanceof JdkSslContext jdk) {
-            https.setSSLSocketFactory(jdk.context().getSocketFactory());
+        if (files != null) {
+            useTls(connection, files.forClient());
         }
         if (token != null) {
             connection.setRequestProperty("Authorization", "Bearer " + token);
@@ -147,8 +164,46 @@ final class AdminPortOptions {
         return connection;
     }
 
-    /** Connects and verifies the server name, without sending the request yet. */
+    private static void useTls(URLConnection connection, SslContext context) {
+        if (connection instanceof HttpsURLConnection https && context instanceof JdkSslContext jdk) {
+            https.setSSLSocketFactory(jdk.context().getSocketFactory());
+        }
+    }
+
+    private static HttpsURLConnection pinned(URLConnection connection, PinnedLogin login) {
+        HttpsURLConnection https = (HttpsURLConnection) connection;
+        useTls(https, login.tls().context().get());
+        https.setHostnameVerifier((host, session) -> true); // the CA certifies only the ensemble's peers
+        return https;
+    }
+
+    /** Finds the credential for the peer's CA with a handshake of its own, because headers are set before connecting. */
+    private static PinnedLogin.Login loginAtPeerOf(HttpURLConnection connection, PinnedLogin login) throws IOException {
+        HttpsURLConnection probe = pinned(connection.getURL().openConnection(), login);
+        probe.setConnectTimeout(connection.getConnectTimeout());
+        probe.setReadTimeout(connection.getReadTimeout());
+        try {
+            probe.connect();
+            return login.loginAt(Stream.of(probe.getServerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList());
+        } catch (SSLException | PinnedLogin.OtherCaException failed) {
+            Throwable why = failed.getCause() instanceof PinnedLogin.OtherCaException other ? other : failed;
+            throw new IOException(
+                    "TLS with " + connection.getURL().getAuthority() + " failed: " + why.getMessage(), failed);
+        } finally {
+            probe.disconnect();
+        }
+    }
+
+    /** Connects and verifies the peer, without sending the request yet. */
     void connect(HttpURLConnection connection) throws IOException {
+        if (login != null) {
+            PinnedLogin.Login chosen = loginAtPeerOf(connection, login);
+            connection.setRequestProperty("Authorization", "Bearer " + chosen.credential());
+            pinned(connection, PinnedLogin.of(chosen)).connect();
+            return;
+        }
         String name = serverName();
         if (name == null || !(connection instanceof HttpsURLConnection https)) {
             connection.connect();
@@ -193,10 +248,17 @@ final class AdminPortOptions {
                 : null;
     }
 
-    private @Nullable String token() throws IOException {
-        Path file = auth == null ? file(Context.TOKEN_FILE, tokenFile) : tokenFile;
-        if (file != null) {
-            return Files.readString(file).strip();
+    /** An explicit {@code --auth} overrides the token or secret of the context and of the environment. */
+    private TokenChoice tokenChoice() {
+        return tokenFile != null || secret != null || auth != null
+                ? TokenChoice.of(tokenFile, secret, Map.of())
+                : TokenChoice.of(context.file(Context.TOKEN_FILE), context.file(Context.SECRET), System.getenv());
+    }
+
+    /** Returns the token of {@code --auth}, which counts only if there is no other token or secret. */
+    private @Nullable String userToken() {
+        if (login != null) {
+            return null;
         }
         if (auth != null && !auth.isEmpty() && !auth.startsWith(Context.USER)) {
             throw new IllegalArgumentException(

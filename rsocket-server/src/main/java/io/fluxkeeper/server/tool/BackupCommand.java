@@ -110,11 +110,11 @@ final class BackupCommand extends Tool {
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
                 String why = refusal(connection);
                 if (connection.getResponseCode() == HttpURLConnection.HTTP_UNAUTHORIZED) {
-                    why += " (pass the token with --token-file or --auth)";
+                    why += " (pass --secret, or the token with --token-file or --auth)";
                 }
                 throw new IOException(admin.address()
                         + (why.equals(AdminListener.HTTPS_REQUIRED)
-                                ? " requires TLS; pass --ca FILE, or --tls for Java's default trust store"
+                                ? " requires TLS; pass --ca FILE, or --tls for Java's default trust store, or the ensemble's --secret"
                                 : " rejected the request: " + why));
             }
             try (InputStream body = connection.getInputStream()) {

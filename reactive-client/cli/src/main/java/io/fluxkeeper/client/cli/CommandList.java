@@ -69,6 +69,7 @@ final class CommandList {
                     entry(GetAclCommand.class, "Print a znode's ACL."),
                     entry(SetAclCommand.class, "Replace a znode's ACL."),
                     entry(UsersCommand.class, "Manage users and their tokens."),
+                    entry(CaCommand.class, "Print the ensemble's CA for other clients."),
                     entry(QuotaCommand.class, "Show or limit the size of a subtree."),
                     entry(WhoAmICommand.class, "Print your identities."),
                     new Entry("addauth", null, "Add an identity to this shell.")),

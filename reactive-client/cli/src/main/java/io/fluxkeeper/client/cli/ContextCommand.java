@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
             "context              list all contexts",
             "context show [NAME]  show a context; without NAME, the default context",
             "context set NAME     create or update a context from -c, --tls, --ca, --cert,",
-            "                     --key, --server-name, --token-file, --auth user:NAME;",
-            "                     an empty value removes that option from the context",
+            "                     --key, --server-name, --token-file, --secret,",
+            "                     --auth user:NAME; an empty value removes that option",
             "context use [NAME]   set the default context; without NAME, unset it",
             "context delete NAME  delete a context"
         })

@@ -3,12 +3,14 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.options.Context;
 import io.fluxkeeper.client.options.ContextException;
 import io.fluxkeeper.client.options.ContextFile;
+import io.fluxkeeper.link.tls.PinnedLogin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,6 +25,9 @@ import picocli.CommandLine.Spec;
  * options, the context named by {@code --context}, environment variables, the default context.
  */
 final class ContextOptions {
+    /** A command uses one token or secret, so these keys count as one setting. */
+    private static final List<String> LOGIN_KEYS = List.of(Context.TOKEN_FILE, Context.SECRET);
+
     @Option(
             names = "--context",
             scope = ScopeType.INHERIT,
@@ -55,7 +60,8 @@ final class ContextOptions {
             applyMatching(
                     file.get(used),
                     options,
-                    key -> !given.containsKey(key) && (name != null || !isSet(environment, key)));
+                    key -> rivalsOf(key).stream().noneMatch(given::containsKey)
+                            && (name != null || !isSet(environment, key)));
         } catch (ContextException wrong) {
             throw new CommandLine.ParameterException(
                     Objects.requireNonNull(command).commandLine(), String.valueOf(wrong.getMessage()), wrong);
@@ -77,8 +83,16 @@ final class ContextOptions {
     }
 
     private static boolean isSet(Map<String, String> environment, String key) {
-        String variable = Context.VARIABLES.get(key);
-        return variable != null && !environment.getOrDefault(variable, "").isEmpty();
+        Stream<String> variables = LOGIN_KEYS.contains(key)
+                ? Stream.of(PinnedLogin.TOKEN_VARIABLE, PinnedLogin.TOKEN_FILE_VARIABLE, Context.SECRET_VARIABLE)
+                : Stream.ofNullable(Context.VARIABLES.get(key));
+        return variables.anyMatch(
+                variable -> !environment.getOrDefault(variable, "").isEmpty());
+    }
+
+    /** Returns the options that override this key of a context. */
+    private static List<String> rivalsOf(String key) {
+        return LOGIN_KEYS.contains(key) ? LOGIN_KEYS : List.of(key);
     }
 
     /** Returns the arguments that make another command reach the same ensemble and chroot. The password is left out. */

@@ -1,9 +1,10 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.options.Context;
+import io.fluxkeeper.client.options.TokenChoice;
 import io.fluxkeeper.link.process.SystemText;
+import io.fluxkeeper.link.tls.PinnedLogin;
 import io.fluxkeeper.link.tls.TlsFileException;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,10 +77,19 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             scope = ScopeType.INHERIT,
             order = 14,
             paramLabel = "FILE",
-            description = "Authenticate as an operator, who bypasses all ACLs. Pass the file operator.token"
-                    + " from the peer's data"
-                    + " directory.")
+            description = "Authenticate with the token in this file, as printed by 'users token'. Without a secret, a"
+                    + " peer's operator.token makes you an operator at that peer. Default: the environment variable"
+                    + " FLUXKEEPER_TOKEN or FLUXKEEPER_TOKEN_FILE")
     private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--secret",
+            scope = ScopeType.INHERIT,
+            order = 13,
+            paramLabel = "FILE",
+            description = "Authenticate with the ensemble's secret as an operator, who bypasses all ACLs."
+                    + " Default: the environment variable FLUXKEEPER_SECRET_FILE")
+    private @Nullable Path secret;
 
     @Mixin
     private TlsOptions tls = new TlsOptions();
@@ -119,6 +129,9 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
 
     /** The context that {@link #auth} came from, if any. */
     private @Nullable Context authContext;
+
+    /** The token or secret, which is loaded before the first client is created. */
+    private TokenChoice token = new TokenChoice(null, null);
 
     private @Nullable BlockingClient service;
 
@@ -161,7 +174,8 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
     private BlockingClient newService() {
         try {
             context.apply(this);
-            return new BlockingClient(addresses, timeout, credentials(), tls, console(), System::nanoTime);
+            loadToken(System.getenv());
+            return clientOf(addresses);
         } catch (IllegalArgumentException wrong) {
             if (spec == null) {
                 throw wrong;
@@ -182,7 +196,32 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
      */
     BlockingClient serviceAt(String... to) {
         service(); // fills in unset options from the selected context (connection profile)
-        return new BlockingClient(to, timeout, credentials(), tls, console(), System::nanoTime);
+        return clientOf(to);
+    }
+
+    private BlockingClient clientOf(String... peers) {
+        return new BlockingClient(
+                peers,
+                timeout,
+                credentials(),
+                builder -> tls.accept(builder.pinnedLogin(token.login())),
+                console(),
+                System::nanoTime);
+    }
+
+    private void loadToken(Map<String, String> environment) {
+        try {
+            token = TokenChoice.of(tokenFile, secret, environment);
+        } catch (IllegalArgumentException wrong) {
+            String option = tokenFile != null && wrong instanceof TlsFileException ? "--token-file: " : "";
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), option + wrong.getMessage(), wrong);
+        }
+    }
+
+    /** Returns the application's token or the secret that the {@link #service} uses; null if it has neither. */
+    @Nullable PinnedLogin pinnedLogin() {
+        return token.login();
     }
 
     /**
@@ -194,8 +233,8 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
         options.spec = spec;
         options.timeout = timeout;
         options.context.applyAll(other, options);
-        return new BlockingClient(
-                options.addresses, timeout, options.credentials(), options.tls, console(), System::nanoTime);
+        options.loadToken(Map.of());
+        return options.clientOf(options.addresses);
     }
 
     ContextOptions contextChoice() {
@@ -215,6 +254,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
                 authContext = profile;
             }
             case Context.TOKEN_FILE -> tokenFile = profile.file(key);
+            case Context.SECRET -> secret = profile.file(key);
             default -> tls.applyContextValue(key, profile);
         }
     }
@@ -243,10 +283,9 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
                                     .substring(start)
                             : () -> first);
         }
-        Path file = tokenFile;
-        if (file != null) {
-            String first = readToken(file);
-            credentials.put("super", canReread(file) ? () -> readToken(file) : () -> first);
+        Supplier<String> unpinned = token.unpinned();
+        if (unpinned != null) {
+            credentials.put(unpinned.get().contains(":") ? "user" : "super", unpinned);
         }
         return credentials;
     }
@@ -254,17 +293,6 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
     /** A pipe, such as a shell's process substitution, can be read only once. */
     private static boolean canReread(@Nullable Path file) {
         return file != null && Files.isRegularFile(file);
-    }
-
-    private String readToken(Path file) {
-        try {
-            return Files.readString(file).strip();
-        } catch (IOException unreadable) {
-            throw new ParameterException(
-                    Objects.requireNonNull(spec).commandLine(),
-                    "--token-file: " + file + " cannot be read",
-                    unreadable);
-        }
     }
 
     /** Whether the user has given {@code --timeout}, before or after the command's name. */

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
         name = "users",
         sortOptions = false,
         description = {
-            "Lists, adds, changes or removes the ensemble's users. Requires operator access (--token-file).",
+            "Lists, adds, changes or removes the ensemble's users. Requires operator access (--secret or --token-file).",
             ""
         },
         footer = {
@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
             "users remove NAME         remove a user and close the user's connections",
             "",
             "Passwords are read from the terminal, or from standard input.",
-            "Users authenticate with --auth user:NAME:PASSWORD or --auth user:NAME:TOKEN."
+            "Users authenticate with --auth user:NAME:PASSWORD or --auth user:NAME:TOKEN.",
+            "A token that was issued with --secret needs only --token-file or FLUXKEEPER_TOKEN."
         })
 final class UsersCommand extends ServiceCommand {
     private static final List<String> HEADER = List.of("NAME", "PASSWORD", "TOKENS");

@@ -4,11 +4,14 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -16,14 +19,20 @@ import reactor.core.scheduler.Schedulers;
 /**
  * TLS for outbound connections.
  *
+ * @param reload reads the files again; may block
  * @param serverName the name to verify in the server's certificate; null for the host being connected to
- * @param pinned whether the context trusts only the server's own certificate, so that names need no verification
+ * @param pinned whether the context trusts only the intended servers, so that names need no verification
  */
 public record ClientTls(
-        ReloadingTlsContexts current,
+        Runnable reload,
         Supplier<SslContext> context,
         @Nullable String serverName,
         boolean pinned) {
+    public ClientTls(
+            ReloadingTlsContexts files, Supplier<SslContext> context, @Nullable String serverName, boolean pinned) {
+        this(files::reloadIfChanged, context, serverName, pinned);
+    }
+
     /** @throws TlsFileException if a file cannot be used */
     public static ClientTls of(TlsFiles files, @Nullable String serverName) {
         ReloadingTlsContexts current = new ReloadingTlsContexts(
@@ -36,7 +45,21 @@ public record ClientTls(
      * Reloads the TLS files if they have changed, on a scheduler for blocking work. Run before each connection attempt.
      */
     public Mono<Void> reloadIfChanged() {
-        return Mono.<Void>fromRunnable(current::reloadIfChanged).subscribeOn(Schedulers.boundedElastic());
+        return Mono.<Void>fromRunnable(reload).subscribeOn(Schedulers.boundedElastic());
+    }
+
+    /** Returns the chain that the server has presented in a completed handshake; empty for a plaintext channel. */
+    public static List<X509Certificate> serverChain(Channel channel) {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        try {
+            return handler == null
+                    ? List.of()
+                    : Stream.of(handler.engine().getSession().getPeerCertificates())
+                            .map(X509Certificate.class::cast)
+                            .toList();
+        } catch (SSLPeerUnverifiedException closed) {
+            return List.of();
+        }
     }
 
     /**

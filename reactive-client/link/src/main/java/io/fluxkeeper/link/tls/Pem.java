@@ -35,7 +35,7 @@ final class Pem {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks(file)) {
             if (block.kind.endsWith("CERTIFICATE")) { // also TRUSTED CERTIFICATE and X509 CERTIFICATE
-                certificates.add(certificate(file, block.content));
+                certificates.add(certificate(file.toString(), block.content));
             }
         }
         if (certificates.isEmpty()) {
@@ -44,7 +44,7 @@ final class Pem {
         return certificates;
     }
 
-    static X509Certificate certificate(Object file, byte[] content) {
+    static X509Certificate certificate(String file, byte[] content) {
         try {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(content));
@@ -58,16 +58,16 @@ final class Pem {
         for (Block block : blocks(file)) {
             switch (block.kind) {
                 case "PRIVATE KEY" -> {
-                    return key(file, block.content);
+                    return key(file.toString(), block.content);
                 }
                 case "RSA PRIVATE KEY" -> {
-                    return key(file, Der.ofRsa(block.content));
+                    return key(file.toString(), Der.ofRsa(block.content));
                 }
                 case "EC PRIVATE KEY" -> {
-                    return key(file, ecToPkcs8(file, block.content));
+                    return key(file.toString(), ecToPkcs8(file, block.content));
                 }
                 case "ENCRYPTED PRIVATE KEY" -> {
-                    return key(file, decrypt(file, block.content, password.read()));
+                    return key(file.toString(), decrypt(file, block.content, password.read()));
                 }
                 default -> {} // skip other PEM blocks, such as certificates
             }
@@ -106,7 +106,7 @@ final class Pem {
      * Parses a PKCS#8 key by trying each key algorithm in turn. {@code KeyFactory} must be told the algorithm and does
      * not detect it from the data.
      */
-    static PrivateKey key(Object file, byte[] pkcs8) {
+    static PrivateKey key(String file, byte[] pkcs8) {
         GeneralSecurityException first = null;
         for (String algorithm : List.of("RSA", "EC", "EdDSA", "RSASSA-PSS")) {
             try {
@@ -120,10 +120,10 @@ final class Pem {
     }
 
     private static List<Block> blocks(Path file) {
-        return blocks(file, text(file));
+        return blocks(file.toString(), text(file));
     }
 
-    static List<Block> blocks(Object file, String text) {
+    static List<Block> blocks(String file, String text) {
         List<Block> blocks = new ArrayList<>();
         Matcher block = BLOCK.matcher(text);
         while (block.find()) {

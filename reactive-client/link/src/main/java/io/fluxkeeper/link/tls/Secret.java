@@ -38,7 +38,7 @@ public record Secret(List<Authority> authorities) {
 
     /** @throws TlsFileException if the file is unreadable or not a secret */
     public static Secret read(Path file) {
-        return parse(file, Pem.text(file));
+        return parse(file.toString(), Pem.text(file));
     }
 
     /** @throws TlsFileException if the text is not a secret */
@@ -46,7 +46,7 @@ public record Secret(List<Authority> authorities) {
         return parse("the text", text);
     }
 
-    private static Secret parse(Object source, String text) {
+    private static Secret parse(String source, String text) {
         List<Pem.Block> blocks = Pem.blocks(source, text);
         if (occurrences(text, "--BEGIN") != blocks.size() || occurrences(text, "--END") != blocks.size()) {
             throw new TlsFileException(source, "is an incomplete secret" + REMEDY, null);

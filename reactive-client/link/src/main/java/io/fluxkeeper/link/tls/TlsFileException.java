@@ -1,5 +1,6 @@
 package io.fluxkeeper.link.tls;
 
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** A TLS file is unusable. The message names the file and the reason. */
@@ -8,8 +9,12 @@ public final class TlsFileException extends IllegalArgumentException {
 
     static final String WRONG_PASSWORD = "the password is missing or wrong";
 
-    /** @param source the file, or a description of text that came from elsewhere */
-    TlsFileException(Object source, String why, @Nullable Throwable cause) {
+    TlsFileException(Path file, String why, @Nullable Throwable cause) {
+        this(file.toString(), why, cause);
+    }
+
+    /** @param source names the file or other origin of the text */
+    TlsFileException(String source, String why, @Nullable Throwable cause) {
         super(source + " " + why, cause);
     }
 

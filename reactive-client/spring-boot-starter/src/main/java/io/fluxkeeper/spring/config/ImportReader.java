@@ -107,7 +107,7 @@ abstract class ImportReader implements Ordered {
                 throw new SetupException(
                         imported + " cannot be imported: " + failed.getMessage(),
                         failed instanceof RefusedException
-                                ? "Check fluxkeeper.username, fluxkeeper.password, fluxkeeper.auth-scheme and the znode's ACL."
+                                ? "Check fluxkeeper.username, fluxkeeper.password and fluxkeeper.auth-scheme, or fluxkeeper.token, and the znode's ACL."
                                 : "Check the ensemble and the fluxkeeper.* properties. To start without this"
                                         + " configuration, prefix the import with 'optional:'.",
                         failed);
