@@ -38,6 +38,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jline.version>4.7.1</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -323,6 +324,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

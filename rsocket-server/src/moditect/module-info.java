@@ -26,6 +26,8 @@ open module io.fluxkeeper.server {
     requires java.sql;
     requires jdk.management;
     requires micrometer.registry.prometheus;
+    requires org.bouncycastle.pkix;
+    requires org.bouncycastle.provider;
     requires org.slf4j;
     requires reactor.netty.core;
     requires reactor.netty.http;

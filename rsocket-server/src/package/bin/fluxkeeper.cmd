@@ -1,5 +1,6 @@
 @echo off
 rem fluxkeeper server ...   runs a peer
+rem fluxkeeper secret ...   prints a new secret for an ensemble
 rem fluxkeeper backup ...   saves the state of a running ensemble
 rem fluxkeeper ...          reads, writes and watches znodes
 setlocal DisableDelayedExpansion
@@ -14,11 +15,12 @@ set "_FK_QUIET=-Dsun.misc.unsafe.memory.access=allow"
 
 rem No collector is named here, because the JVM would not start if the user's options named another.
 if /i "%~1"=="server" goto server
-if "%~1"=="backup" goto backup
+if "%~1"=="backup" goto tool
+if "%~1"=="secret" goto tool
 "%_FK_JAVA%" %_FK_QUIET% "@%_FK_BIN%cli.options" %FLUXKEEPER_OPTS% -jar "%_FK_BIN%..\lib\fluxkeeper-cli.jar" %*
 exit /b %ERRORLEVEL%
 
-:backup
+:tool
 "%_FK_JAVA%" %_FK_QUIET% "@%_FK_BIN%cli.options" -jar "%_FK_BIN%..\lib\fluxkeeper-server.jar" %*
 exit /b %ERRORLEVEL%
 

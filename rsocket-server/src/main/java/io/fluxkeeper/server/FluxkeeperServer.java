@@ -8,6 +8,7 @@ import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.runtime.PeerAssembly;
 import io.fluxkeeper.server.runtime.PeerComponents;
 import io.fluxkeeper.server.runtime.PeerSupervisor;
+import io.fluxkeeper.server.runtime.PortSecurity;
 import io.fluxkeeper.server.runtime.RunningPeer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
@@ -239,6 +240,9 @@ public final class FluxkeeperServer {
                 }
                 if (resolvedConfig == null) {
                     resolvedConfig = ServerConfig.of(withDefaults(temporary));
+                }
+                for (String warning : PortSecurity.check(resolvedConfig)) {
+                    LoggerFactory.getLogger(FluxkeeperServer.class).warn("peer {}: {}", resolvedConfig.id(), warning);
                 }
                 started.complete(
                         new FluxkeeperServer(new PeerSupervisor(peersOf(resolvedConfig), waitsForSpace), temporary));

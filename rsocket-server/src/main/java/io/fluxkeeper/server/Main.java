@@ -15,6 +15,7 @@ import io.fluxkeeper.server.process.ProcessLogging;
 import io.fluxkeeper.server.process.SystemdNotifier;
 import io.fluxkeeper.server.runtime.PeerAssembly;
 import io.fluxkeeper.server.runtime.PeerComponents;
+import io.fluxkeeper.server.runtime.PortSecurity;
 import io.fluxkeeper.server.takeover.TakeOver;
 import io.fluxkeeper.server.takeover.TakeOverFlags;
 import io.fluxkeeper.server.tool.Tools;
@@ -190,12 +191,14 @@ public final class Main {
                 DataOverride.check(config, overridden);
             }
             if (takeOverFlags.isDryRun()) {
+                PortSecurity.check(config);
                 return takeOverFlags.dryRun(config, out) ? OK : CANNOT_START;
             }
             String offline = process.awaitNetwork(config);
             if (offline != null && SystemdNotifier.isExpected()) {
                 return printError(offline, TRY_AGAIN);
             }
+            PortSecurity.check(config); // before a take-over opens its ports, or fences ZooKeeper
             TakeOver takeOver = takeOverFlags.toTakeOver();
             return run(
                     takeOver.await(config, text, () -> warmUpForTakeOver(config)), takeOver, flags.configuresNothing());

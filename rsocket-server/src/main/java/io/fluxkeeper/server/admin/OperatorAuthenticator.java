@@ -25,7 +25,7 @@ import reactor.netty.Connection;
 import reactor.netty.http.server.HttpServerRequest;
 
 /**
- * Authenticates operators. It accepts this peer's operator token, or the client certificate or user token of an
+ * Authenticates operators. It accepts an operator token, or the client certificate or user token of an
  * identity listed in {@code access.super}.
  */
 final class OperatorAuthenticator {
@@ -33,7 +33,7 @@ final class OperatorAuthenticator {
 
     private static final String AUTH_REQUIRED =
             "authentication required: send the header \"Authorization: Bearer TOKEN\"."
-                    + " TOKEN is either the contents of "
+                    + " TOKEN is the output of `fluxkeeper secret --operator-token FILE`, or without a secret the contents of "
                     + Operators.TOKEN_FILE + " in the data directory, or the NAME:TOKEN"
                     + " credential of a user listed in access.super";
 

@@ -13,8 +13,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Connects to the peers' client ports on behalf of an endpoint, and decides which credentials may be forwarded. An
- * operator token is never sent to another peer. A user's token is sent to another peer only over TLS or loopback, or if
+ * Connects to the peers' client ports on behalf of an endpoint, and decides which credentials may be forwarded. A
+ * peer's own operator token is never sent to another peer, and a secret's only over TLS. A user's token is sent to another peer only over TLS or loopback, or if
  * {@code access.plain} is set.
  *
  * @param own the address of this peer
@@ -22,6 +22,7 @@ import reactor.core.scheduler.Schedulers;
  * @param ownTls the TLS setup for connecting to this peer; null if this peer has no TLS for clients
  * @param tlsRequired false during a migration to TLS, when other peers may not support it yet
  * @param plain whether {@code access.plain} lets users' tokens cross the network unencrypted
+ * @param hasSecret whether operator tokens are valid at every peer
  */
 public record PeersByClient(
         SortedMap<PeerId, String> addresses,
@@ -29,7 +30,8 @@ public record PeersByClient(
         @Nullable ClientTls tls,
         @Nullable ClientTls ownTls,
         boolean tlsRequired,
-        boolean plain) {
+        boolean plain,
+        boolean hasSecret) {
     /**
      * Sends a request without credentials. If that fails, retries with the caller's token, provided that the token may
      * be sent to this address. Any failure triggers the retry, because a peer that requires authentication may close
@@ -53,8 +55,8 @@ public record PeersByClient(
         if (address.equals(own)) {
             return localClient().authenticate(ofUser ? "user" : "super", token);
         }
-        boolean safe = tls != null || plain || isLoopback(address);
-        return ofUser && safe ? builder(address, true).authenticate("user", token) : null;
+        boolean safe = ofUser ? tls != null || plain || isLoopback(address) : tls != null && hasSecret;
+        return safe ? builder(address, true).authenticate(ofUser ? "user" : "super", token) : null;
     }
 
     /** Connects to this peer, and to no other, with its operator token. */
@@ -77,7 +79,7 @@ public record PeersByClient(
      * Returns a builder for a client of this peer. Creating a client may block, so do not connect on an event loop.
      */
     FluxkeeperClientBuilder localClient() {
-        return builder(own, tlsRequired);
+        return builder(own, tlsRequired || hasSecret);
     }
 
     private FluxkeeperClientBuilder builder(String address, boolean preferTls) {

@@ -184,7 +184,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
             ConnectionSetupPayload setup, KeepAlive keepAlive, ApiCodec.@Nullable Format format) {
         if (PortTls.isMissing(channel)) {
             PortTls.logMissing(channel);
-            return "this port requires TLS: connect with --tls, or with --ca and the CA certificate file";
+            return PortTls.TLS_REQUIRED;
         }
         if (format == null) {
             return "the data MIME type must be application/json or application/cbor, not "

@@ -9,7 +9,6 @@ import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.server.audit.RequestObservers;
 import io.fluxkeeper.server.front.FrontConnection;
-import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.RequestCost;
 import io.fluxkeeper.server.front.RequestOutcomes;
@@ -199,7 +198,7 @@ final class ClientRequestProcessor {
                 return authenticateUser(pending, authenticate);
             }
             if (!connection.identities.authenticate(authenticate.scheme(), authenticate.proof())) {
-                return rejectCredential(Identities.failureMessage(authenticate.scheme()));
+                return rejectCredential(connection.identities.failureMessage(authenticate.scheme()));
             }
         }
         // Without a quorum, users can authenticate only after the connection has become read-only.

@@ -11,6 +11,7 @@ import io.fluxkeeper.server.front.Admission;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
+import io.fluxkeeper.server.front.PortKind;
 import io.fluxkeeper.server.front.ReplicaInputQueue;
 import io.fluxkeeper.server.load.LoadRecorder;
 import io.fluxkeeper.server.load.LoadRequest;
@@ -19,6 +20,7 @@ import io.netty.channel.Channel;
 import io.rsocket.Payload;
 import io.rsocket.exceptions.ConnectionCloseException;
 import java.net.InetSocketAddress;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,15 +98,18 @@ final class ConnectionServices {
     }
 
     /**
-     * Checks that the client has authenticated as {@code access.required} demands, and returns null if it has.
+     * Checks that the client has authenticated as the secret or {@code access.required} demands, and returns null if it has.
      * Otherwise returns an error and schedules the connection to be closed.
      */
     ServerReply.@Nullable Refused checkRequiredAuthentication() {
-        if (listener.front().access().admits(identities.known())) {
+        if (listener.front().access().admits(PortKind.CLIENTS, identities.known())) {
             return null;
         }
-        String why = "clients must authenticate with one of these schemes (access.required): "
-                + new TreeSet<>(listener.front().access().required()) + ", or as an operator (--token-file)";
+        Set<String> schemes = listener.front().access().required();
+        String why = schemes.isEmpty()
+                ? "clients must authenticate, because this ensemble has a secret; connect with a token (--token-file, or token(...) in Java), as a user, or with --secret"
+                : "clients must authenticate with one of these schemes (access.required): " + new TreeSet<>(schemes)
+                        + ", or as an operator (--secret or --token-file)";
         channel.eventLoop().execute(() -> close(why));
         return RequestRejectedException.reply(ErrorCode.NO_AUTH, why);
     }

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.server.front.PortKind;
 import io.fluxkeeper.server.loop.StoreThread;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,6 +51,15 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             ConfigValues::ensemble);
     public static final ConfigKey<HostPort> CLIENT = key("client", "", ADDRESS, ConfigValues::hostPort);
     public static final ConfigKey<HostPort> PEER = key("peer", "", ADDRESS, ConfigValues::hostPort);
+    public static final ConfigKey<Path> SECRET =
+            key("secret", "", "the path of a file that `fluxkeeper secret` has written", ConfigValues::path);
+    public static final ConfigKey<List<String>> NAMES = key(
+            "names", "", "comma-separated host names and IP addresses, without ports", ConfigValues::certifiedHosts);
+    public static final ConfigKey<Set<PortKind>> INSECURE = key(
+            "insecure",
+            "",
+            "all, or a comma-separated list of clients, zookeeper, admin and peers",
+            ConfigValues::portKinds);
     public static final ConfigKey<Integer> WEBSOCKET_PORT = portOrOff("webSocketPort");
     public static final ConfigKey<Integer> ZOOKEEPER_PORT = portOrOff("zookeeper.clientPort");
     public static final ConfigKey<String> ZOOKEEPER_ADDRESS =
@@ -157,9 +167,9 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<String> TLS_PEER_CA_PASSWORD =
             key("tls.peerCaPassword", "", PASSWORD, ConfigValues::password);
 
-    public static final ConfigKey<TlsUse> TLS_CLIENTS = key("tls.clients", "off", TLS_MODES, TlsUse::of);
+    public static final ConfigKey<TlsUse> TLS_CLIENTS = key("tls.clients", "", TLS_MODES, TlsUse::of);
 
-    public static final ConfigKey<TlsUse> TLS_PEERS = key("tls.peers", "off", TLS_MODES, TlsUse::of);
+    public static final ConfigKey<TlsUse> TLS_PEERS = key("tls.peers", "", TLS_MODES, TlsUse::of);
 
     public static final ConfigKey<Boolean> TLS_CLIENT_CERTIFICATES = key(
             "tls.clientCertificates",

@@ -22,6 +22,8 @@ import java.util.function.Consumer;
 public final class ConfigText {
     private static final Set<ConfigKey<?>> LISTS = Set.of(
             ConfigKey.FOUND,
+            ConfigKey.NAMES,
+            ConfigKey.INSECURE,
             ConfigKey.REQUIRED,
             ConfigKey.WEBSOCKET_ORIGINS,
             ConfigKey.ZOOKEEPER_WORDS,

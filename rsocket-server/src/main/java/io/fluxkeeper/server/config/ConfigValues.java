@@ -6,9 +6,15 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.IdentityFormat;
+import io.fluxkeeper.server.front.AccessSettings;
+import io.fluxkeeper.server.front.PortKind;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -33,12 +39,6 @@ final class ConfigValues {
     private static final Duration DURATION_MAX = Duration.ofHours(8_760);
 
     private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
-
-    /**
-     * The schemes allowed in {@code access.required}. The other schemes would keep nobody out: every client has an
-     * {@code ip} identity and can make up a {@code digest} identity.
-     */
-    private static final Set<String> REQUIRABLE_SCHEMES = Set.of("user", "sasl", "x509");
 
     /**
      * The schemes allowed in {@code access.super}. Clients cannot authenticate with any other scheme, so an entry with
@@ -163,6 +163,30 @@ final class ConfigValues {
         return origins;
     }
 
+    /** Parses the hosts of a certificate. A name may start with a wildcard label. */
+    static List<String> certifiedHosts(String text) {
+        List<String> hosts = new ArrayList<>();
+        for (String part : text.split(",", -1)) {
+            String host = part.strip().replaceFirst("^\\[(.*)]$", "$1");
+            if (host.contains(":")) {
+                InetAddress _ = Inet6Address.ofLiteral(host);
+            } else {
+                require(host.matches("(\\*\\.)?[\\w.-]+"));
+            }
+            hosts.add(host);
+        }
+        return hosts;
+    }
+
+    static Set<PortKind> portKinds(String text) {
+        Set<PortKind> ports = EnumSet.noneOf(PortKind.class);
+        for (String part : text.split(",", -1)) {
+            String name = part.strip().toUpperCase(Locale.ROOT);
+            ports.addAll(name.equals("ALL") ? EnumSet.allOf(PortKind.class) : Set.of(PortKind.valueOf(name)));
+        }
+        return ports;
+    }
+
     static Set<Identity> identities(String text) {
         Set<Identity> identities = new LinkedHashSet<>();
         for (Identity identity : IdentityFormat.parseList(text)) {
@@ -174,7 +198,7 @@ final class ConfigValues {
     }
 
     static Set<String> requiredSchemes(String text) {
-        return new LinkedHashSet<>(subset(text, REQUIRABLE_SCHEMES));
+        return new LinkedHashSet<>(subset(text, AccessSettings.AUTHENTICATING_SCHEMES));
     }
 
     static List<String> words(String text) {

@@ -266,6 +266,14 @@ public record ServerConfig(
         int webSocketPort = text.get(ConfigKey.WEBSOCKET_PORT);
         int zooKeeperPort = text.get(ConfigKey.ZOOKEEPER_PORT);
         String zooKeeperHost = text.find(ConfigKey.ZOOKEEPER_ADDRESS).orElse(clients.host());
+        AccessSettings access = new AccessSettings(
+                text.find(ConfigKey.SUPER).orElseGet(Set::of),
+                text.get(ConfigKey.PLAIN),
+                text.find(ConfigKey.REQUIRED).orElseGet(Set::of),
+                text.get(ConfigKey.ZOOKEEPER_STRICT_ACCESS),
+                text.get(ConfigKey.READ_ONLY_MODE),
+                text.find(ConfigKey.SECRET).orElse(null),
+                text.find(ConfigKey.INSECURE).orElseGet(Set::of));
         return new ServerConfig(
                 id,
                 ensemble,
@@ -295,15 +303,10 @@ public record ServerConfig(
                 store(text),
                 text.get(ConfigKey.HISTORY_ENTRIES_KEPT),
                 text.find(ConfigKey.WEBSOCKET_ORIGINS).orElseGet(TreeSet::new),
-                new AccessSettings(
-                        text.find(ConfigKey.SUPER).orElseGet(Set::of),
-                        text.get(ConfigKey.PLAIN),
-                        text.find(ConfigKey.REQUIRED).orElseGet(Set::of),
-                        text.get(ConfigKey.ZOOKEEPER_STRICT_ACCESS),
-                        text.get(ConfigKey.READ_ONLY_MODE)),
+                access,
                 text.get(ConfigKey.ADMIN).orElse(null),
                 sasl(text),
-                TlsSettings.of(text, clients.host()),
+                TlsSettings.of(text, access, clients.host()),
                 new AuditSettings(
                         text.get(ConfigKey.AUDIT).on(),
                         text.get(ConfigKey.LOG_FORMAT).equals("json"),
@@ -415,6 +418,11 @@ public record ServerConfig(
                 }
             }
         });
+    }
+
+    /** Whether this peer listens for other peers. A sole peer does so only if a peer port is configured. */
+    public boolean hasPeerPort() {
+        return peers.port() != 0 || !isAlone();
     }
 
     /** Whether this peer is the only one in the configured ensemble. */

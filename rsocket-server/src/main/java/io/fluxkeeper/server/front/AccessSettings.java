@@ -1,8 +1,10 @@
 package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.znode.Identity;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This peer's authentication and authorization settings.
@@ -13,30 +15,58 @@ import java.util.Set;
  *     clients
  * @param strict false to reveal to ZooKeeper clients all that ZooKeeper reveals
  * @param readOnlyMode whether clients may ask for stale reads while this peer has no quorum
+ * @param secret the file with the ensemble's secret; null if there is none
+ * @param insecure the ports that need not be encrypted and authenticated
  */
 public record AccessSettings(
-        Set<Identity> operators, boolean plain, Set<String> required, boolean strict, boolean readOnlyMode) {
+        Set<Identity> operators,
+        boolean plain,
+        Set<String> required,
+        boolean strict,
+        boolean readOnlyMode,
+        @Nullable Path secret,
+        Set<PortKind> insecure) {
+    /** The schemes that keep strangers out. Every client has an {@code ip} identity and can make up a {@code digest} identity. */
+    public static final Set<String> AUTHENTICATING_SCHEMES = Set.of("user", "sasl", "x509");
+
     /** The default settings. */
     public static final AccessSettings DEFAULT = new AccessSettings(Set.of(), false, Set.of());
 
     public AccessSettings {
         operators = Set.copyOf(operators);
         required = Set.copyOf(required);
+        insecure = Set.copyOf(insecure);
     }
 
     public AccessSettings(Set<Identity> operators, boolean plain, Set<String> required) {
-        this(operators, plain, required, true, false);
+        this(operators, plain, required, true, false, null, Set.of());
     }
 
-    /** Whether a client with these identities meets the authentication requirement. */
-    public boolean admits(List<Identity> identities) {
-        return required.isEmpty()
-                || identities.stream()
-                        .anyMatch(identity -> identity.equals(Identity.SUPER) || required.contains(identity.scheme()));
+    public boolean isInsecure(PortKind port) {
+        return insecure.contains(port);
+    }
+
+    /** The schemes of which a client at this port must use one, unless it is an operator; empty if it may be anonymous. */
+    public Set<String> requiredAt(PortKind port) {
+        return required.isEmpty() && secret != null && !isInsecure(port) ? AUTHENTICATING_SCHEMES : required;
+    }
+
+    /** Whether a client with these identities meets the port's authentication requirement. */
+    public boolean admits(PortKind port, List<Identity> identities) {
+        Set<String> schemes = requiredAt(port);
+        if (schemes.isEmpty()) {
+            return true;
+        }
+        for (Identity identity : identities) {
+            if (identity.equals(Identity.SUPER) || schemes.contains(identity.scheme())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether these settings reserve administration for operators. */
     public boolean isRestricted() {
-        return !operators.isEmpty() || !required.isEmpty();
+        return !operators.isEmpty() || !required.isEmpty() || secret != null;
     }
 }

@@ -102,6 +102,16 @@ public final class Authenticator {
         return accounts.register(connection);
     }
 
+    /** Closes the connections of operators whose secret has been retired. Thread-safe. */
+    public void closeRetiredOperators() {
+        accounts.connections()
+                .forEach(connection -> connection.outbox().loop().execute(() -> {
+                    if (connection.identities().hasRetiredToken()) {
+                        connection.close("the secret that this client authenticated with has been retired");
+                    }
+                }));
+    }
+
     /** Whether users' passwords and tokens may travel on this connection. */
     public boolean mayCarryCredentials(Channel channel) {
         return plain

@@ -34,6 +34,9 @@ public final class Identities {
     private final Set<Identity> authenticated = new LinkedHashSet<>();
     private final List<Credential> credentials = new ArrayList<>();
 
+    /** The operator token that the client presented last; null if it presented none. */
+    private byte @Nullable [] operatorToken;
+
     /** An immutable copy of the identities. Written on the event loop, read by any thread. */
     private volatile List<Identity> known;
 
@@ -56,14 +59,14 @@ public final class Identities {
     /**
      * Authenticates the client with a credential.
      *
-     * @param proof {@code NAME:PASSWORD} for the scheme {@code digest}; this peer's operator token for {@code super}
+     * @param proof {@code NAME:PASSWORD} for the scheme {@code digest}; an operator token for {@code super}
      * @return false if the scheme is unknown or the credential is invalid
      */
     public boolean authenticate(String scheme, byte[] proof) {
         boolean valid = switch (scheme) {
             case IP -> true; // the constructor has already added the ip identity
             case DIGEST -> authenticateDigest(new String(proof, StandardCharsets.UTF_8));
-            case "super" -> operators.isToken(proof) && addWithinLimit(Identity.SUPER);
+            case "super" -> authenticateOperator(proof);
             default -> false;
         };
         known = List.copyOf(authenticated);
@@ -71,10 +74,12 @@ public final class Identities {
     }
 
     /** Tells a client what to check after {@link #authenticate} has failed. */
-    public static String failureMessage(String scheme) {
+    public String failureMessage(String scheme) {
         if (scheme.equals(Identity.SUPER.scheme())) {
-            return "wrong operator token; each peer has its own, so connect only to the peer whose data directory holds your "
-                    + Operators.TOKEN_FILE;
+            return operators.hasSecret()
+                    ? "wrong operator token; this peer has a secret, so connect with --secret and the ensemble's current secret"
+                    : "wrong operator token; each peer has its own, so connect only to the peer whose data directory holds your "
+                            + Operators.TOKEN_FILE;
         }
         return "authentication failed for the scheme " + scheme
                 + "; use the scheme 'user' or 'digest' with NAME:PASSWORD,"
@@ -119,6 +124,19 @@ public final class Identities {
     /** Whether a user or token that the client authenticated with has since been removed. */
     boolean isRevoked(RevocationWatcher accounts) {
         return credentials.stream().anyMatch(accounts::isRevoked);
+    }
+
+    /** Whether the client is an operator by a secret that has since been retired. */
+    boolean hasRetiredToken() {
+        return operatorToken != null && !operators.isToken(operatorToken);
+    }
+
+    private boolean authenticateOperator(byte[] token) {
+        if (!operators.isToken(token)) {
+            return false;
+        }
+        operatorToken = token;
+        return addWithinLimit(Identity.SUPER);
     }
 
     private boolean authenticateDigest(String userAndPassword) {

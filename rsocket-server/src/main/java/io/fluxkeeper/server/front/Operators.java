@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.link.tls.Secret;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -12,11 +13,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Set;
 
 /**
- * The clients that bypass all ACLs on this peer: clients with a configured operator identity, and clients that know the
- * token in the data directory. Anyone who can read that token can read all the data anyway.
+ * The clients that bypass all ACLs on this peer: clients with a configured operator identity, and clients that know an
+ * operator token. With a secret, the tokens derive from it, and so are valid at every peer. Otherwise the token is in
+ * the data directory; anyone who can read it can read all the data anyway. Thread-safe.
  */
 public final class Operators {
     /** The token's file in the data directory, readable only by the user that runs the peer. */
@@ -29,6 +32,9 @@ public final class Operators {
 
     private final byte[] token;
     private final Set<Identity> named;
+
+    /** The tokens of the secret's CAs; empty without a secret. */
+    private volatile List<byte[]> shared = List.of();
 
     private Operators(byte[] token, Set<Identity> named) {
         this.token = token;
@@ -44,9 +50,25 @@ public final class Operators {
         return new Operators(Files.readString(file).strip().getBytes(StandardCharsets.UTF_8), Set.copyOf(named));
     }
 
-    private static void create(Path file) throws IOException {
+    /** Creates the operators of a peer that has a secret. Its own token never leaves the process. */
+    public static Operators withoutTokenFile(Set<Identity> named) {
+        return new Operators(newToken().getBytes(StandardCharsets.UTF_8), Set.copyOf(named));
+    }
+
+    /** Accepts the holders of this secret, and no longer those of an earlier one. */
+    public void accept(Secret secret) {
+        shared = secret.authorities().stream()
+                .map(authority -> authority.operatorToken().getBytes(StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    private static String newToken() {
         byte[] random = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(random);
+        return HexFormat.of().formatHex(random);
+    }
+
+    private static void create(Path file) throws IOException {
         Path temporary = file.resolveSibling(TOKEN_FILE + ".new");
         Files.deleteIfExists(temporary);
         boolean posix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
@@ -54,8 +76,7 @@ public final class Operators {
             Files.createFile(
                     temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
-        Files.writeString(
-                temporary, HexFormat.of().formatHex(random) + "\n", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+        Files.writeString(temporary, newToken() + "\n", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         if (posix) { // only POSIX systems can open a directory to fsync it
             try (FileChannel directory = FileChannel.open(file.toAbsolutePath().resolveSibling(""))) {
@@ -70,7 +91,13 @@ public final class Operators {
     }
 
     boolean isToken(byte[] credential) {
-        return token.length > 0 && MessageDigest.isEqual(token, credential);
+        return token.length > 0 && MessageDigest.isEqual(token, credential)
+                || shared.stream().anyMatch(each -> MessageDigest.isEqual(each, credential));
+    }
+
+    /** Whether the operator tokens come from a secret. */
+    public boolean hasSecret() {
+        return !shared.isEmpty();
     }
 
     public boolean include(Identity identity) {

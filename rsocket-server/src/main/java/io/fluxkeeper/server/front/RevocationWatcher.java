@@ -82,7 +82,7 @@ final class RevocationWatcher implements FrontStream {
         return () -> registered.remove(connection);
     }
 
-    private Stream<FrontConnection> connections() {
+    Stream<FrontConnection> connections() {
         return Stream.concat(port.open().stream(), registered.stream());
     }
 

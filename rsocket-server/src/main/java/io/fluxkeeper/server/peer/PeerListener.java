@@ -130,6 +130,10 @@ final class PeerListener {
             } catch (MalformedBytesException malformed) {
                 return reject(UNKNOWN, Objects.requireNonNull(malformed.getMessage()));
             }
+            String stranger = config.tls().verifyCaller(connection.channel());
+            if (stranger != null) {
+                return reject(handshake.peer(), stranger);
+            }
             boolean isMember = handshake.ensembleId() != 0 && handshake.ensembleId() == foreign.ensembleId();
             if (isMember) {
                 reportCall(handshake, setup, connection.channel());
@@ -142,9 +146,9 @@ final class PeerListener {
                         refusal == null ? "peer " + handshake.peer() + " has been removed from the ensemble" : refusal,
                         connection.channel());
             }
-            refusal = rejectionReason(setup, handshake, slot);
+            refusal = config.tls().verifyHost(connection.channel(), remotePeers.hostOf(slot.peer()));
             if (refusal == null) {
-                refusal = config.tls().verifyHost(connection.channel(), remotePeers.hostOf(slot.peer()));
+                refusal = rejectionReason(setup, handshake, slot);
             }
             if (refusal != null) {
                 return reject(handshake.peer(), refusal + foreign.noticeFor(handshake));
@@ -238,8 +242,7 @@ final class PeerListener {
                 || caller.peer() <= caller.target()
                 || remotePeers.peers().contains(new PeerId(caller.peer()))
                 || caller.ensembleId() == 0
-                || caller.ensembleId() == ours
-                || config.tls().isMissing(channel)) {
+                || caller.ensembleId() == ours) {
             return false;
         }
         String host = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : null;

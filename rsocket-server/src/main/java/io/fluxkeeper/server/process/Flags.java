@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
         description = {
             "Runs one peer of a Fluxkeeper ensemble.",
             "Without options, runs a single peer for development: clients at 127.0.0.1:7400, data in ./fluxkeeper-data.",
+            "Beyond loopback, a peer needs --secret with a file from `fluxkeeper secret`, own certificates, or --insecure.",
             "`fluxkeeper server restore FILE [OPTIONS]` restores a backup into the data directory instead.",
             "`fluxkeeper server check FILE [OPTIONS]` checks a configuration, and starts nothing.",
             "Other subcommands: extract, import-zookeeper, export-zookeeper, inspect, verify. Each accepts --help.",
@@ -42,6 +43,25 @@ public final class Flags {
             description = "All peers: ID=HOST:PEERPORT:CLIENTPORT,... for example "
                     + "1=127.0.0.1:7501:7401,2=127.0.0.1:7502:7402,3=127.0.0.1:7503:7403")
     @Nullable String ensemble;
+
+    @Option(
+            names = "--secret",
+            paramLabel = "FILE",
+            description =
+                    "The ensemble's secret, from `fluxkeeper secret`. It encrypts and authenticates every connection.")
+    @Nullable String secret;
+
+    @Option(
+            names = "--names",
+            paramLabel = "HOSTS",
+            description = "Further host names and addresses for this peer's certificate, such as a load balancer's.")
+    @Nullable String names;
+
+    @Option(
+            names = "--insecure",
+            paramLabel = "PORTS",
+            description = "Ports that may be unencrypted and open to anyone: clients, zookeeper, admin, peers, or all.")
+    @Nullable String insecure;
 
     @Option(names = "--data", paramLabel = "DIR", description = "The peer's data directory; default ./fluxkeeper-data.")
     @Nullable String data;
@@ -118,6 +138,9 @@ public final class Flags {
     private boolean hasNoFlags() {
         return id == null
                 && ensemble == null
+                && secret == null
+                && names == null
+                && insecure == null
                 && data == null
                 && client == null
                 && config == null
@@ -141,6 +164,9 @@ public final class Flags {
         ConfigText text = new ConfigText();
         set(text, ConfigKey.ID, id);
         set(text, ConfigKey.ENSEMBLE, ensemble);
+        set(text, ConfigKey.SECRET, secret);
+        set(text, ConfigKey.NAMES, names);
+        set(text, ConfigKey.INSECURE, insecure);
         set(text, ConfigKey.DATA, data);
         set(text, ConfigKey.CLIENT, client);
         set(text, ConfigKey.WEBSOCKET_PORT, webSocketPort);

@@ -139,7 +139,8 @@ final class AdminPort {
                 front.tls().dialling(false),
                 front.tls().dialling(true),
                 tlsRequired,
-                config.access().plain());
+                config.access().plain(),
+                front.operators().hasSecret());
         MemberAddresses members = new MemberAddresses(adminQuery, config.id(), all, relay);
         pages.put("/ensemble", new EnsemblePage(members, all));
         pages.put("/disks", new DisksPage(members, all));

@@ -35,6 +35,7 @@ import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.MvStateStores;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.link.Loops;
 import io.fluxkeeper.link.file.FileErrors;
@@ -70,6 +71,7 @@ import io.fluxkeeper.server.process.Flags;
 import io.fluxkeeper.server.repair.RepairThread;
 import io.fluxkeeper.server.tls.PeerTls;
 import io.fluxkeeper.server.tls.PortTls;
+import io.fluxkeeper.server.tls.SecretSource;
 import io.fluxkeeper.server.warmup.JvmWarmup;
 import io.fluxkeeper.server.zookeeper.HttpCommands;
 import io.fluxkeeper.server.zookeeper.ZooKeeperListener;
@@ -80,12 +82,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -182,7 +186,7 @@ public final class PeerAssembly implements PeerComponents {
         requirePeerPort(config, recovered);
         members = ensemble;
         hasMemberList = recovered.log().memory().hasMemberList();
-        if (delaysBootstrap && config.isAlone() && hasPeerPort(config)) {
+        if (delaysBootstrap && config.isAlone() && config.hasPeerPort()) {
             ensemble.foreign().delayBootstrap(config.timing().ticksOf(BOOTSTRAP_DELAY));
         }
         long incarnation = incarnation();
@@ -240,7 +244,7 @@ public final class PeerAssembly implements PeerComponents {
      * never reach them, and would wait for ever.
      */
     private static void requirePeerPort(ServerConfig config, PeerRecovery.Recovered recovered) throws IOException {
-        if (!hasPeerPort(config)
+        if (!config.hasPeerPort()
                 && !recovered.log().acceptsLoss()
                 && recovered.log().memory().listsVotersOtherThan(config.id())) {
             recovered.close();
@@ -254,18 +258,10 @@ public final class PeerAssembly implements PeerComponents {
     private static boolean isPeerPortExposed(ServerConfig config) {
         TlsSettings tls = config.tls();
         boolean authenticated = tls != null && tls.peers() == TlsUse.REQUIRED;
-        return hasPeerPort(config)
+        return config.hasPeerPort()
                 && !authenticated
                 && new ListenAddress(config, ListenAddress.Names.OF_THIS_MACHINE)
                         .isReachableFromOtherMachines(config.peers());
-    }
-
-    /**
-     * Whether this peer listens for other peers. In a single-peer ensemble, it does so only if a peer port is
-     * configured.
-     */
-    private static boolean hasPeerPort(ServerConfig config) {
-        return config.peers().port() != 0 || !config.isAlone();
     }
 
     /**
@@ -448,7 +444,7 @@ public final class PeerAssembly implements PeerComponents {
     public Peers peers(Host host) {
         ServerConfig config = host.config();
         HostPort peerAddress = config.peers();
-        if (!hasPeerPort(config)) {
+        if (!config.hasPeerPort()) {
             return new Peers(new NoPeers(), null, Mono.empty());
         }
         NavigableMap<PeerId, InetSocketAddress> addresses = new TreeMap<>();
@@ -503,15 +499,37 @@ public final class PeerAssembly implements PeerComponents {
         if (tooFewFiles != null) {
             LOG.warn("peer {}: {}", config.id(), tooFewFiles);
         }
+        Path secret = config.access().secret();
+        Set<Identity> named = config.access().operators();
         FrontServices front = adjustFront.apply(FrontServices.of(
                 host.mailbox(),
                 new FrontPort(),
                 clientLimits(config),
                 files,
-                Operators.of(config.data(), config.access().operators()),
+                secret == null ? Operators.of(config.data(), named) : Operators.withoutTokenFile(named),
                 config.access(),
                 tls,
                 host.requestObservers()));
+        Runnable stopFollowing = secret == null
+                ? () -> {}
+                : SecretSource.follow(secret, current -> {
+                    front.operators().accept(current);
+                    front.users().closeRetiredOperators();
+                });
+        Runnable stopReloading = () -> {
+            tls.close();
+            stopFollowing.run();
+        };
+        try {
+            return listenForClients(host, front, stopReloading);
+        } catch (RuntimeException notListening) {
+            stopReloading.run();
+            throw notListening;
+        }
+    }
+
+    private Clients listenForClients(Host host, FrontServices front, Runnable whenClosed) {
+        ServerConfig config = host.config();
         WatchBudget watches = Objects.requireNonNull(watchBudget, "the replica must be opened first");
         front.admission().borrowFrom(watches);
         ClientListener listener = new ClientListener(
@@ -554,7 +572,7 @@ public final class PeerAssembly implements PeerComponents {
                 webSocketBound == null ? null : Listening.at(config.clients().host(), webSocketBound),
                 zooKeeper,
                 zooKeeperSecure,
-                close.doFinally(ended -> tls.close()));
+                close.doFinally(ended -> whenClosed.run()));
     }
 
     private Mono<byte[]> answerRelayed(byte[] request) {

@@ -12,9 +12,14 @@ import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.tls.HostnameMatcher;
 import io.fluxkeeper.server.tls.PeerTls;
 import io.fluxkeeper.server.tls.PortTls;
+import io.fluxkeeper.server.tls.SecretSource;
+import io.netty.util.NetUtil;
+import java.net.NetworkInterface;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +49,9 @@ public final class TlsPorts {
             return PeerTls.OFF;
         }
         try {
+            if (settings.peerFiles().certificate() == null) {
+                return PeerTls.ofSecret(loadSecret(config, settings), settings.peers() == TlsUse.BOTH);
+            }
             ReloadingTlsContexts files = load(config, settings, settings.peerFiles());
             warn("other peers", files.problem(), settings.peerFiles());
             return PeerTls.of(files, settings.peers() == TlsUse.BOTH);
@@ -62,15 +70,42 @@ public final class TlsPorts {
         if (settings == null || settings.clients() == TlsUse.OFF) {
             return PortTls.OFF;
         }
+        boolean plainAllowed = (forProbes ? settings.admin() : settings.clients()) == TlsUse.BOTH;
         try {
+            if (settings.files().certificate() == null) {
+                return PortTls.ofSecret(loadSecret(config, settings), plainAllowed);
+            }
             ReloadingTlsContexts files = load(config, settings, settings.files());
             if (!forProbes) {
                 warn("clients", CertificateCheck.firstProblem(PortTls.CHECKS, files.material()), settings.files());
             }
-            return PortTls.of(files, settings.clients() == TlsUse.BOTH, settings.certificatesRequired() && !forProbes);
+            return PortTls.of(files, plainAllowed, settings.certificatesRequired() && !forProbes);
         } catch (IllegalArgumentException unusable) {
             throw new StartException("TLS: " + unusable.getMessage(), unusable);
         }
+    }
+
+    private static ReloadingTlsContexts loadSecret(ServerConfig config, TlsSettings settings) {
+        Path file = Objects.requireNonNull(config.access().secret());
+        return new ReloadingTlsContexts(
+                new SecretSource(file, "Fluxkeeper peer " + config.id(), hosts(config, settings)), List.of());
+    }
+
+    /** The hosts at which clients may reach this peer. A wildcard address stands for all of the machine's. */
+    private static List<String> hosts(ServerConfig config, TlsSettings settings) {
+        List<String> hosts = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1"));
+        hosts.add(Objects.requireNonNull(config.ensemble().get(config.id())).host());
+        Stream.ofNullable(config.zooKeeperAdvertised().address()).forEach(address -> hosts.add(address.host()));
+        PortSecurity.ports(config).forEach(port -> hosts.add(port.address().host()));
+        hosts.addAll(settings.names());
+        if (hosts.stream()
+                .map(NetUtil::createInetAddressFromIpAddressString)
+                .anyMatch(address -> address != null && address.isAnyLocalAddress())) {
+            NetUtil.NETWORK_INTERFACES.stream()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .forEach(address -> hosts.add(NetUtil.toAddressString(address)));
+        }
+        return hosts;
     }
 
     /**

@@ -136,7 +136,7 @@ final class ReportExchange implements AutoCloseable {
                 .receive()
                 .map(ByteBuf::readableBytes)
                 .timeout(Mono.delay(SILENCE_MAX))
-                .takeWhile(bytes -> !tls.isMissing(caller.channel()))
+                .takeWhile(bytes -> tls.verifyCaller(caller.channel()) == null)
                 .index()
                 .filter(read -> read.getT1() == 0)
                 .flatMap(first -> caller.outbound().sendString(lines).then())

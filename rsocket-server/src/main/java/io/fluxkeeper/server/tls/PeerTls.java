@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.tls;
 
+import io.fluxkeeper.link.tls.CertificateCheck;
 import io.fluxkeeper.link.tls.ClientTls;
 import io.fluxkeeper.link.tls.ReloadingTlsContexts;
 import io.fluxkeeper.link.tls.TlsMaterial;
@@ -8,11 +9,12 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutual TLS between peers. Each peer's certificate must be valid for its host in the ensemble's configuration.
- * Thread-safe.
+ * Mutual TLS between peers. With own certificates, each must be valid for its peer's host in the ensemble's
+ * configuration. With a secret, hosts do not matter, because its holders can certify any host. Thread-safe.
  */
 public final class PeerTls implements AutoCloseable {
     /** No TLS. */
@@ -42,15 +44,26 @@ public final class PeerTls implements AutoCloseable {
         return new PeerTls(new PortTls(accepted, plainAllowed), dialled, plainAllowed);
     }
 
+    /** Like {@link #of}, for a certificate from a {@link SecretSource}. */
+    public static PeerTls ofSecret(ReloadingTlsContexts secret, boolean plainAllowed) {
+        RetiredLinks links = new RetiredLinks();
+        ClientTls dialled =
+                new ClientTls(secret, secret.register(material -> links.tracking(material.forClient())), null, true);
+        ReloadedTls accepted = new ReloadedTls(
+                secret,
+                material -> links.tracking(material.forServer(ClientAuth.REQUIRE, PortTls.VERSION)),
+                SecretSource.CHECK_INTERVAL,
+                () -> links.closeNext(secret.material()));
+        return new PeerTls(new PortTls(accepted, plainAllowed), dialled, plainAllowed);
+    }
+
     /**
      * Registers the gauges for the expiry of the certificates in use.
      *
      * @param prefix distinguishes the tag values from those of the client ports
      */
     public void registerMeters(PeerMeters meters, String prefix) {
-        if (dialled != null) {
-            CertificateExpiry.register(dialled.current(), meters, prefix);
-        }
+        port.registerMeters(meters, prefix);
     }
 
     /**
@@ -58,7 +71,7 @@ public final class PeerTls implements AutoCloseable {
      * a rejecting peer does not give the reason.
      */
     public @Nullable String localCertificateProblem() {
-        return dialled == null ? null : dialled.current().problem();
+        return port.certificateProblem();
     }
 
     /** Registers the meters for links that other peers open without TLS. */
@@ -71,23 +84,28 @@ public final class PeerTls implements AutoCloseable {
         port.begin(channel, handshakeTimeout);
     }
 
-    /** Whether a connection lacks the TLS that this port requires. */
-    public boolean isMissing(Channel channel) {
-        return PortTls.isMissing(channel);
+    /** Returns why the caller cannot be any peer, and so must learn nothing else; null if it may be one. */
+    public @Nullable String verifyCaller(Channel channel) {
+        if (PortTls.isMissing(channel)) {
+            return "this ensemble requires TLS between peers: give the connecting peer the ensemble's secret, or its certificate";
+        }
+        // The handshake has checked only clientAuth, which a client's certificate allows too.
+        X509Certificate certificate = PortTls.certificate(channel);
+        return certificate == null
+                ? null
+                : CertificateCheck.SERVER_AUTH.problem(new TlsMaterial(null, List.of(certificate), List.of()));
     }
 
     /**
-     * Checks that the connection's certificate is valid for the calling peer's host.
+     * Checks that the connection's certificate is valid for the calling peer's host. Call after {@link #verifyCaller}.
      *
      * @param host the calling peer's host in the configuration
      * @return the reason for rejecting the connection, or null if it is acceptable
      */
     public @Nullable String verifyHost(Channel channel, @Nullable String host) {
-        if (PortTls.isMissing(channel)) {
-            return "this ensemble requires TLS between peers: set tls.peers on the connecting peer too";
-        }
         X509Certificate certificate = PortTls.certificate(channel);
-        return certificate == null || host != null && HostnameMatcher.matches(certificate, host)
+        boolean anyHost = dialled != null && dialled.pinned();
+        return certificate == null || anyHost || host != null && HostnameMatcher.matches(certificate, host)
                 ? null
                 : "the certificate of " + certificate.getSubjectX500Principal().getName() + " does not match " + host
                         + ", the host configured for the connecting peer";

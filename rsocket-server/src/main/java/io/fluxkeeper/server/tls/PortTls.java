@@ -43,6 +43,11 @@ public final class PortTls implements AutoCloseable {
     /** The first byte of a TLS handshake record. No RSocket frame, ZooKeeper frame or HTTP request starts with it. */
     public static final int HANDSHAKE = 0x16;
 
+    /** What a native client without TLS is told. Clients recognize "requires TLS". */
+    public static final String TLS_REQUIRED =
+            "this port requires TLS: connect with a token (--token-file, or token(...) in Java) or with --secret;"
+                    + " if the peers have their own certificates, with --tls, or with --ca and the CA certificate file";
+
     private static final String NAME = "fluxkeeper.tls";
     private static final String SSL_NAME = "fluxkeeper.ssl";
 
@@ -80,6 +85,14 @@ public final class PortTls implements AutoCloseable {
         return new PortTls(new ReloadedTls(files, material -> material.forServer(clients, VERSION)), plainAllowed);
     }
 
+    /** Like {@link #of}, for a certificate from a {@link SecretSource}. A secret issues no certificates to clients. */
+    public static PortTls ofSecret(ReloadingTlsContexts secret, boolean plainAllowed) {
+        return new PortTls(
+                new ReloadedTls(
+                        secret, material -> material.forServer(ClientAuth.NONE, VERSION), SecretSource.CHECK_INTERVAL),
+                plainAllowed);
+    }
+
     /**
      * Builds the TLS client settings that this peer uses to connect to client ports. Returns null if TLS is off.
      *
@@ -105,9 +118,17 @@ public final class PortTls implements AutoCloseable {
 
     /** Registers the gauges for the expiry of the certificates in use. */
     public void registerMeters(PeerMeters meters) {
+        registerMeters(meters, "");
+    }
+
+    void registerMeters(PeerMeters meters, String prefix) {
         if (tls != null) {
-            CertificateExpiry.register(tls.source(), meters, "");
+            CertificateExpiry.register(tls.source(), meters, prefix);
         }
+    }
+
+    @Nullable String certificateProblem() {
+        return tls == null ? null : tls.source().problem();
     }
 
     /**

@@ -30,6 +30,8 @@ import io.fluxkeeper.server.process.AuditFile;
 import io.fluxkeeper.server.process.DataOverride;
 import io.fluxkeeper.server.process.Flags;
 import io.fluxkeeper.server.process.NetworkWait;
+import io.fluxkeeper.server.runtime.PortSecurity;
+import io.fluxkeeper.server.runtime.PortSecurity.Port;
 import io.fluxkeeper.server.runtime.TlsPorts;
 import io.fluxkeeper.server.takeover.TakeOverFlags;
 import io.fluxkeeper.server.zookeeper.sasl.SaslService;
@@ -41,8 +43,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -88,17 +89,21 @@ final class CheckCommand extends Tool {
         if (overridden != null) {
             DataOverride.check(config, overridden);
         }
-        Map<String, HostPort> ports = ports(config);
+        List<Port> ports = PortSecurity.ports(config);
         requireDistinct(ports);
         checkDirectories(config, out);
         checkAudit(text.get(ConfigKey.AUDIT), config.data());
+        PortSecurity.check(config).forEach(warning -> out.println("warning: " + warning));
         checkCredentials(config);
         if (config.tls() == null && text.has(ConfigKey.TLS_CERTIFICATE)) {
             out.println("warning: tls.certificate has no effect, because tls.clients and tls.peers are off");
         }
         TlsSettings tls = config.tls();
         if (config.access().required().contains("x509")
-                && (tls == null || tls.clients() == TlsUse.OFF || tls.files().ca() == null)) {
+                && (tls == null
+                        || tls.clients() == TlsUse.OFF
+                        || tls.files().ca() == null
+                        || tls.files().certificate() == null)) {
             out.println("warning: access.required names x509, but client certificates need tls.clients and tls.ca");
         }
         if (config.access().required().contains("sasl") && config.sasl() == null) {
@@ -111,36 +116,15 @@ final class CheckCommand extends Tool {
         }
         out.println("peer " + config.id() + " of " + config.ensemble().keySet() + ", " + config.consensus()
                 + ", data in " + config.data());
-        ports.forEach((who, address) -> out.println(who + " at " + address));
+        ports.forEach(port -> out.println(port.toString()));
         out.println("the configuration is valid");
     }
 
-    private static Map<String, HostPort> ports(ServerConfig config) {
-        TlsSettings tls = config.tls();
-        Map<String, HostPort> ports = new LinkedHashMap<>();
-        add(ports, "clients", config.clients());
-        add(ports, "peers", config.isAlone() && config.peers().port() == 0 ? null : config.peers());
-        add(ports, "WebSocket clients", config.webSocket());
-        add(ports, "ZooKeeper clients", config.zooKeeper());
-        add(
-                ports,
-                "ZooKeeper clients with TLS",
-                tls == null ? null : tls.zooKeeper().securePort());
-        add(ports, "administration", config.admin());
-        return ports;
-    }
-
-    private static void add(Map<String, HostPort> ports, String who, @Nullable HostPort address) {
-        if (address != null) {
-            ports.put(who, address);
-        }
-    }
-
-    private static void requireDistinct(Map<String, HostPort> ports) {
-        ports.forEach((who, address) -> ports.forEach((other, otherAddress) -> {
-            if (!who.equals(other) && covers(address, otherAddress)) {
-                throw new ConfigException(
-                        "port " + address.port() + " is used twice, for " + who + " and for " + other);
+    private static void requireDistinct(List<Port> ports) {
+        ports.forEach(port -> ports.forEach(other -> {
+            if (!port.equals(other) && covers(port.address(), other.address())) {
+                throw new ConfigException("port " + port.address().port() + " is used twice, for " + port.who()
+                        + " and for " + other.who());
             }
         }));
     }

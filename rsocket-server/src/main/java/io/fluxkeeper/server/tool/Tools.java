@@ -33,6 +33,8 @@ public final class Tools {
             InspectCommand::new,
             RestoreCommand.NAME,
             RestoreCommand::new,
+            SecretCommand.NAME,
+            SecretCommand::new,
             VerifyCommand.NAME,
             VerifyCommand::new);
 

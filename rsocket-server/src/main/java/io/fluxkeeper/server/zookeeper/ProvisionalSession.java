@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a client that must authenticate because of {@code access.required}, but has not done so yet.
+ * The session of a client that must authenticate because of the secret or {@code access.required}, but has not done so yet.
  * ZooKeeper's protocol opens the session before the client can authenticate. If the connection ends while the client is
  * still unauthenticated, this peer closes the session. Methods must be called on the connection's event loop, unless
  * they are marked as thread-safe.
@@ -118,7 +118,7 @@ final class ProvisionalSession {
         }
         opening = false;
         boolean closed = request.request() instanceof FifoRequest.Close && !(reply instanceof ServerReply.Refused);
-        if (session == null || closed || front.access().admits(connection.identityList())) {
+        if (session == null || closed || connection.isAdmitted()) {
             resolve();
         }
         evictable = !resolved;
@@ -150,7 +150,7 @@ final class ProvisionalSession {
         heldDisconnect = null;
         if (disconnect != null) {
             disconnect.run();
-            if (session == null || connection.isReadOnly() || front.access().admits(connection.identityList())) {
+            if (session == null || connection.isReadOnly() || connection.isAdmitted()) {
                 resolve();
             } else {
                 close(session);

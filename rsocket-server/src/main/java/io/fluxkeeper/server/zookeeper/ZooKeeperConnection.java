@@ -14,6 +14,7 @@ import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
 import io.fluxkeeper.server.front.OutputMeter;
 import io.fluxkeeper.server.front.PausedSessions;
+import io.fluxkeeper.server.front.PortKind;
 import io.fluxkeeper.server.front.ReplicaInputQueue;
 import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.RequestCost;
@@ -274,8 +275,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 PendingZooKeeperRequest pending = decoded == null ? reader.read(in, baseCost) : decoded;
                 decoded = null;
                 byte[] userCredential = reader.pollUserCredential();
-                if (!OpCode.isAllowedBeforeAuthentication(pending.operation())
-                        && !services.front().access().admits(identities.known())) {
+                if (!OpCode.isAllowedBeforeAuthentication(pending.operation()) && !isAdmitted()) {
                     rejectUnauthenticated(pending);
                 } else if (userCredential != null) {
                     authenticateUser(pending, userCredential);
@@ -329,7 +329,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 withReadOnly && frame.readBoolean());
         PendingZooKeeperRequest pending = new PendingZooKeeperRequest(
                 this, 0, 0, connect, "", List.of(), List.of(), -1, baseCost, System.nanoTime());
-        if (opens && !services.front().access().admits(identities.known())) {
+        if (opens && !isAdmitted()) {
             setUnanswered(unanswered + 1);
             provisional = new ProvisionalSession(this, services, trail);
             provisional.open(lane, () -> sendToReplica(pending, connect));
@@ -354,6 +354,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                     services.front().limitLog().closedConnection(channel.remoteAddress(), why);
                     close(why);
                 });
+    }
+
+    /** Whether the client has authenticated, or need not. */
+    boolean isAdmitted() {
+        return services.front().access().admits(PortKind.ZOOKEEPER, identities.known());
     }
 
     private void beginAuthentication() {
@@ -399,7 +404,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         deadline.cancel(false);
         connecting = true;
         List<String> answered = services.settings().words();
-        if (answered.contains(word)
+        if (answered.contains(word) && !mayRun(word)) {
+            rejectFourLetterWord(
+                    word, "this port requires authentication; use /metrics or /commands at the admin port");
+        } else if (answered.contains(word)
                 || (word.equals("isro") && services.front().access().readOnlyMode())) {
             FifoRequest status = new FifoRequest.Status();
             submit(
@@ -409,6 +417,18 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         } else {
             rejectFourLetterWord(word, "it is not one of " + answered);
         }
+    }
+
+    /**
+     * On a closed port, a caller without a certificate may only probe. Plaintext reaches this point only on a port that
+     * is on loopback or declared insecure.
+     */
+    private boolean mayRun(String word) {
+        return word.equals("ruok")
+                || word.equals("isro")
+                || isAdmitted()
+                || services.front().access().isInsecure(PortKind.ZOOKEEPER)
+                || channel.pipeline().get(SslHandler.class) == null;
     }
 
     private void answerFourLetterWord(String word, ServerReply.Overview overview) {
@@ -598,7 +618,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             connected(reply);
         } else if (pending.equals(unauthenticatedRequest)) {
             services.warn(
-                    "rejected a ZooKeeper client that has not authenticated with a scheme listed in access.required: "
+                    "rejected a ZooKeeper client that has not authenticated as the secret or access.required demands: "
                             + channel.remoteAddress());
             out.answer(writer.authenticationRequired(pending, applied), reply);
             closing = true;

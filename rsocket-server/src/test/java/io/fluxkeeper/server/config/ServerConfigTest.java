@@ -108,6 +108,7 @@ class ServerConfigTest {
             ConfigKey.DATA,
             ConfigKey.JOURNAL_DIRECTORY,
             ConfigKey.JAAS,
+            ConfigKey.SECRET,
             ConfigKey.TLS_CERTIFICATE,
             ConfigKey.TLS_KEY,
             ConfigKey.TLS_CA,

@@ -37,14 +37,14 @@ final class CompletionCommand implements Callable<Integer> {
             _fluxkeeper() {
               local program=${1/#\\~/$HOME} rest
               COMPREPLY=()
-              if [[ $2 == -* && ${COMP_WORDS[1]} =~ ^(server|backup)$ ]]; then
+              if [[ $2 == -* && ${COMP_WORDS[1]} =~ ^(server|backup|secret)$ ]]; then
                 [[ ${COMP_WORDS[2]} =~ ^(check|restore|extract|inspect|verify|import-zookeeper|export-zookeeper)$ ]] && rest=${COMP_WORDS[2]}
                 COMPREPLY=($(compgen -W "$("$program" "${COMP_WORDS[1]}" $rest --help | grep -o -- '--[a-z-]*')" -- "$2"))
                 return
               fi
               case ${COMP_WORDS[1]}:$COMP_CWORD in
                 server:2) COMPREPLY=($(compgen -W 'check restore extract inspect verify import-zookeeper export-zookeeper' -- "$2")); return ;;
-                server:* | backup:*) return ;;
+                server:* | backup:* | secret:*) return ;;
               esac
               while IFS= read -r rest; do
                 [[ -z $rest ]] || printf -v rest %q "$rest"

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class ReloadingTlsContexts {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingTlsContexts.class);
 
-    private final TlsFiles files;
+    private final TlsSource files;
     private final List<CertificateCheck> checks;
     private volatile TlsMaterial material;
 
@@ -35,7 +35,7 @@ public final class ReloadingTlsContexts {
     private record Registered(Function<TlsMaterial, SslContext> build, AtomicReference<SslContext> current) {}
 
     /** @throws TlsFileException if a file is unusable */
-    public ReloadingTlsContexts(TlsFiles files, List<CertificateCheck> checks) {
+    public ReloadingTlsContexts(TlsSource files, List<CertificateCheck> checks) {
         this.files = files;
         this.checks = checks;
         this.loadedHash = hashOfContents();

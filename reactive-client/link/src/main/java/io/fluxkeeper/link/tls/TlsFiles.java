@@ -10,7 +10,6 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +26,7 @@ public record TlsFiles(
         @Nullable Path key,
         @Nullable Path ca,
         Password keyPassword,
-        Password caPassword) {
+        Password caPassword) implements TlsSource {
     private static final long BYTES_MAX = 4 << 20;
 
     public TlsFiles {
@@ -40,19 +39,15 @@ public record TlsFiles(
         this(certificate, key, ca, Password.NONE, Password.NONE);
     }
 
-    List<Path> paths() {
+    @Override
+    public List<Path> paths() {
         return Stream.of(certificate, key, ca, keyPassword.file(), caPassword.file())
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();
     }
 
-    /** The file names, for logging. */
-    public String describe() {
-        return paths().stream().map(Path::toString).collect(Collectors.joining(", "));
-    }
-
-    /** @throws TlsFileException if a file cannot be used */
+    @Override
     public TlsMaterial load() {
         if (certificate == null || key == null) {
             return new TlsMaterial(null, List.of(), authorities());

@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,29 @@ public record TlsMaterial(@Nullable PrivateKey key, List<X509Certificate> chain,
                         && Comparator.comparing(X509Certificate::getNotAfter).compare(other, ca) > 0);
     }
 
+    /**
+     * Whether one of the trusted CAs has signed the first of these certificates, directly or through a
+     * cross-certificate. This checks only signatures, so it suits only a chain that has passed a handshake.
+     */
+    public boolean stillTrusts(List<X509Certificate> presented) {
+        X509Certificate leaf = presented.getFirst();
+        return presented.stream()
+                .filter(each -> each.equals(leaf) || CertificateChains.isIssuedBy(leaf, each))
+                .anyMatch(each -> authorities.stream().anyMatch(ca -> CertificateChains.isIssuedBy(each, ca)));
+    }
+
+    /** Whether the chain is a single path. While a secret is rotated, it leads to two CAs. */
+    private boolean isLinear() {
+        return IntStream.range(1, chain.size())
+                .allMatch(i -> chain.get(i)
+                        .getSubjectX500Principal()
+                        .equals(chain.get(i - 1).getIssuerX500Principal()));
+    }
+
     private SslContext build(SslContextBuilder builder) {
+        if (!isLinear()) {
+            builder.keyStoreType("JKS"); // Netty passes the chain through a key store, and PKCS#12 rejects this one
+        }
         try {
             return (authorities.isEmpty() ? builder : builder.trustManager(authorities)).build();
         } catch (SSLException refused) {

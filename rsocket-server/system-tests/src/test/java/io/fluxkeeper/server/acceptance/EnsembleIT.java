@@ -43,6 +43,7 @@ class EnsembleIT extends Installation {
                 2,
                 peer -> peer.debuggable()
                         .set("tls.peers", "required")
+                        .set("tls.clients", "off")
                         .set("tls.ca", ca)
                         .set("tls.certificate", certificate)
                         .set("timing.tickTime", "10ms")

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.tls.TestCertificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 import org.apache.zookeeper.ZooKeeperMain;
@@ -49,6 +50,32 @@ class SecurityIT extends Installation {
         assertThat(fluxkeeper("-c", peer.address(), "--ca", ca, "status").code())
                 .as("without a certificate")
                 .isNotZero();
+    }
+
+    @Test
+    @ChecksKeys({"secret", "names", "insecure"})
+    void aSecretClosesEveryPortThatIsNotDeclaredInsecure() throws Exception {
+        Path secret = directory.resolve("secret");
+        assertThat(run("bash", "-c", "umask 022; \"$0\" secret > \"$1\"", home.resolve("bin/fluxkeeper"), secret))
+                .isEqualTo(new Result(0, ""));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(secret)))
+                .isEqualTo("rw-------");
+        LaunchedPeer peer = peer().set("secret", secret)
+                .set("names", "zk.example")
+                .set("insecure", "admin")
+                .start();
+        Path token = Files.writeString(
+                directory.resolve("token"),
+                fluxkeeper("secret", "--operator-token", secret).output());
+
+        assertThat(command(peer, new Object[] {"--secret", secret}, "create", "/a", "1")
+                        .code())
+                .isZero();
+        assertThat(fluxkeeper("-c", peer.address(), "get", "/a").output()).contains("requires TLS");
+        Object[] byName = {"--ca", secret, "--server-name", "zk.example"};
+        assertThat(command(peer, byName, "get", "/a").output()).contains("must authenticate");
+        assertThat(command(peer, byName, "--token-file", token, "get", "/a")).isEqualTo(new Result(0, "1\n"));
+        assertThat(peer.log()).contains("administration at 127.0.0.1:" + peer.adminPort + " is declared insecure");
     }
 
     @Test

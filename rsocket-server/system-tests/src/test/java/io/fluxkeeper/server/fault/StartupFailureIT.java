@@ -47,7 +47,14 @@ class StartupFailureIT {
     static void startPeersAtAnUnknownHost(@TempDir Path shared) throws IOException {
         Path hosts = Files.writeString(shared.resolve("hosts"), "127.0.0.1 localhost\n");
         Launcher server = jvm().arguments("-Djdk.net.hosts.file=" + hosts)
-                .jar(ServerProcess.JAR, "--data", shared.resolve("data"), "--client", "nobody.invalid:7400");
+                .jar(
+                        ServerProcess.JAR,
+                        "--data",
+                        shared.resolve("data"),
+                        "--client",
+                        "nobody.invalid:7400",
+                        "--insecure",
+                        "all");
         waitingByHand = server.start();
         waitingUnderSystemd = server.environment(
                         "NOTIFY_SOCKET", shared.resolve("notify").toString())

@@ -114,7 +114,9 @@ class PeerTlsTest {
             TcpClient plain = TcpClient.create().remoteAddress(() -> addresses.get(1));
             TcpClient asAnother = plain.secure(spec -> spec.sslContext(stranger));
 
-            assertRefused(plain, "this ensemble requires TLS between peers: set tls.peers on the connecting peer too");
+            assertRefused(
+                    plain,
+                    "this ensemble requires TLS between peers: give the connecting peer the ensemble's secret, or its certificate");
             assertRefused(
                     asAnother,
                     "the certificate of CN=elsewhere does not match 127.0.0.1, the host configured for the connecting peer");
