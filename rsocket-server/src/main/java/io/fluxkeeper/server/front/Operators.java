@@ -90,7 +90,7 @@ public final class Operators {
         return new String(token, StandardCharsets.UTF_8);
     }
 
-    boolean isToken(byte[] credential) {
+    public boolean isToken(byte[] credential) {
         return token.length > 0 && MessageDigest.isEqual(token, credential)
                 || shared.stream().anyMatch(each -> MessageDigest.isEqual(each, credential));
     }

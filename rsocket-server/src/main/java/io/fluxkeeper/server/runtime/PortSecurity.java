@@ -106,13 +106,12 @@ public final class PortSecurity {
         if (secret != null) {
             requireUsable(secret);
         }
-        ListenAddress listen = new ListenAddress(config, ListenAddress.Names.OF_THIS_MACHINE);
         List<String> warnings = new ArrayList<>();
         List<Port> refused = new ArrayList<>();
         for (Port port : ports(config).stream().filter(Port::isOpen).toList()) {
             if (config.access().isInsecure(port.kind())) {
                 warnings.add("the port for " + port + " is declared insecure, and accepts " + port.flaws());
-            } else if (secret != null || listen.isReachableFromOtherMachines(port.address())) {
+            } else if (secret != null || isExposed(config, port.address())) {
                 refused.add(port);
             }
         }
@@ -120,6 +119,11 @@ public final class PortSecurity {
             throw new ConfigException(refusal(config, refused));
         }
         return warnings;
+    }
+
+    /** Whether other machines can reach a port at this address. Resolves host names. */
+    public static boolean isExposed(ServerConfig config, HostPort address) {
+        return new ListenAddress(config, ListenAddress.Names.OF_THIS_MACHINE).isReachableFromOtherMachines(address);
     }
 
     private static void requireUsable(Path secret) {

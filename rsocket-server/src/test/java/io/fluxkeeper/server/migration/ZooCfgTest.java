@@ -8,7 +8,11 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.PeerAddress;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.config.TlsSettings;
 import io.fluxkeeper.server.config.TlsUse;
+import io.fluxkeeper.server.front.PortKind;
+import io.fluxkeeper.server.runtime.PortSecurity;
+import io.fluxkeeper.server.tls.Certificates;
 import io.fluxkeeper.server.tool.Tools;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,10 +23,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ZooCfgTest {
@@ -100,9 +106,10 @@ class ZooCfgTest {
         assertThat(config.connectionsPerAddressMax()).isEqualTo(60);
         assertThat(lines)
                 .contains(
-                        "# peer 3 was an observer: once all peers are up, run `fluxkeeper ensemble 3=zoo3:2888:7400:observer`",
+                        "# peer 3 was an observer: once all peers are up, run `fluxkeeper ensemble 3=zoo3:2888:7400:observer"
+                                + " --secret /etc/fluxkeeper.secret`",
                         "# session timeouts were 4000 to 40000 ms: once the ensemble is up, run `fluxkeeper settings"
-                                + " sessionTimeoutMillisMin=4000 sessionTimeoutMillisMax=40000`",
+                                + " sessionTimeoutMillisMin=4000 sessionTimeoutMillisMax=40000 --secret /etc/fluxkeeper.secret`",
                         "# flux.capacitor: unknown key, not converted; check its spelling",
                         "# autopurge.purgeInterval: not needed; old files are deleted automatically");
     }
@@ -202,6 +209,58 @@ class ZooCfgTest {
         assertThat(config.zooKeeperWords()).containsExactly("srvr");
         assertThat(config.connectionsPerAddressMax()).isEqualTo(60);
         assertThat(config.admin()).hasToString("0.0.0.0:8080");
+    }
+
+    /** Each converted file must pass the rule for starting, and open nothing but ZooKeeper's port. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            clientPort=2181                                                                        | true  | false
+            clientPort=2181 clientPortAddress=127.0.0.1                                            | true  | false
+            clientPort=2181 sessionRequireClientSASLAuth=true                                      | true  | false
+            clientPort=2181 client.portUnification=true admin.serverPort=8080                      | true  | false
+            clientPort=2181 admin.serverPort=8080                                                  | true  | true
+            clientPort=2181 REMOTE                                                                 | true  | true
+            clientPort=2181 LOCAL                                                                  | true  | false
+            clientPort=2181 LOCAL quorumListenOnAllIPs=true                                        | true  | true
+            clientPort=2181 REMOTE sslQuorum=true portUnification=true                             | true  | false
+            clientPort=2181 REMOTE sslQuorum=true admin.serverPort=8080                            | true  | true
+            clientPort=2181 secureClientPort=2281 REMOTE                                           | true  | true
+            secureClientPort=2281 ssl.clientAuth=none                                              | true  | false
+            secureClientPort=2281 ssl.clientAuth=want sessionRequireClientSASLAuth=true            | false | false
+            secureClientPort=2281 admin.serverPort=8080 LOCAL                                      | false | false
+            secureClientPort=2281 REMOTE                                                           | false | true
+            """)
+    void onlyZooKeepersOpenPortStaysOpen(String zooCfg, boolean declared, boolean needsSecret) throws IOException {
+        List<String> lines =
+                converted(zooCfg.replace("REMOTE", "server.1=192.0.2.1:2888:3888 server.2=192.0.2.2:2888:3888")
+                        .replace("LOCAL", "server.1=127.0.0.1:2888:3888 server.2=127.0.0.2:2888:3888")
+                        .replace(' ', '\n'));
+        String secret = Files.writeString(directory.resolve("secret"), Certificates.newSecret())
+                .toString();
+
+        ServerConfig config = config(lines.stream()
+                .map(line -> line.replace("/etc/fluxkeeper.secret", secret))
+                .toList());
+
+        assertThat(PortSecurity.check(config)).allMatch(warning -> warning.contains("for ZooKeeper clients"));
+        assertThat(config.access().insecure()).isEqualTo(declared ? Set.of(PortKind.ZOOKEEPER) : Set.of());
+        assertThat(lines.stream().anyMatch(line -> line.startsWith("# insecure: ZooKeeper accepted")))
+                .isEqualTo(declared);
+        assertThat(config.access().secret() != null).isEqualTo(needsSecret);
+        assertThat(lines.stream().anyMatch(line -> line.contains("`fluxkeeper secret > secret`")))
+                .isEqualTo(needsSecret);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zoo2", "127.0.0.1"})
+    void theClientsCaCertifiesNoPeer(String host) throws IOException {
+        TlsSettings tls = standalone(
+                        "secureClientPort=2281", "server.1=127.0.0.1:2888:3888", "server.2=" + host + ":2889:3889")
+                .tls();
+
+        assertThat(tls.peers() == TlsUse.OFF || tls.peerFiles().ca() == null)
+                .as(tls.toString())
+                .isTrue();
     }
 
     @Test
@@ -386,6 +445,7 @@ class ZooCfgTest {
                 clientPort=2181
                 dataDir=/data
                 sessionRequireClientSASLAuth=true
+                sslQuorum=true
                 server.1=zoo1:2888:3888
                 server.2=zoo2:2888:3888:observer
                 """);
@@ -412,6 +472,7 @@ class ZooCfgTest {
         assertThat(lines)
                 .filteredOn(line -> line.matches(".*`fluxkeeper (settings|ensemble) .*"))
                 .hasSize(3)
-                .allMatch(line -> line.contains(" --ca FILE --cert FILE --server-name NAME`"));
+                .allMatch(line ->
+                        line.contains(" --secret /etc/fluxkeeper.secret --ca FILE --cert FILE --server-name NAME`"));
     }
 }

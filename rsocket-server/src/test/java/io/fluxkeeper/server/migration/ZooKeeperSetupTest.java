@@ -11,6 +11,7 @@ import io.fluxkeeper.server.migration.zoocfg.ZooKeeperSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,22 @@ class ZooKeeperSetupTest {
         ConfigText text = new ConfigText();
         text.set(ConfigKey.ZOOKEEPER_PORT, "2181");
         ServerConfig peer = ServerConfig.of(text);
+        assertThatThrownBy(() -> ZooKeeperSetup.read(file, peer.id()).requireReplaceableBy(peer))
+                .hasMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            clientPort       | secret: s                      | insecure must include zookeeper
+            clientPort       | tls.certificate: c             | zookeeper.clientPortTls must be off or both
+            secureClientPort | secret: s, insecure: zookeeper | tls.certificate must be set
+            """)
+    void aPeerThatWouldShutOutTheServersClientsIsRefused(String port, String keys, String reason) throws IOException {
+        Path file = Files.write(
+                directory.resolve("zoo.cfg"), List.of("dataDir=/data", port + "=2181", port + "Address=127.0.0.1"));
+        ServerConfig peer = ServerConfig.of(ConfigText.ofFile(
+                Files.writeString(directory.resolve("peer.yaml"), "{zookeeper." + port + ": 2181, " + keys + "}")));
+
         assertThatThrownBy(() -> ZooKeeperSetup.read(file, peer.id()).requireReplaceableBy(peer))
                 .hasMessageContaining(reason);
     }

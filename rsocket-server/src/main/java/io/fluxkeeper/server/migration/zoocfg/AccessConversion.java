@@ -96,7 +96,7 @@ record AccessConversion(SourceSettings source, ConvertedConfig target) {
                 target.note(
                         name,
                         "left out of access.super, because this super user could then connect without "
-                                + String.join(" or ", required) + "; use operator.token instead");
+                                + String.join(" or ", required) + "; use the secret or operator.token instead");
             }
         });
         if (!operators.isEmpty()) {

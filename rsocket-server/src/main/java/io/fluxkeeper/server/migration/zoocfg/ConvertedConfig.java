@@ -77,7 +77,8 @@ final class ConvertedConfig {
         // --server-name is needed because the native port listens on loopback, which certificates rarely list.
         String tls = isRequired(ConfigKey.TLS_CLIENTS) ? " --ca FILE" + certificate + " --server-name NAME" : "";
         String token = values.containsKey(ConfigKey.REQUIRED) ? " --token-file DATA/operator.token" : "";
-        return "`fluxkeeper " + arguments + token + tls + "`";
+        String operator = values.containsKey(ConfigKey.SECRET) ? " --secret" + values.get(ConfigKey.SECRET) : token;
+        return "`fluxkeeper " + arguments + operator + tls + "`";
     }
 
     private boolean isRequired(ConfigKey<?> key) {

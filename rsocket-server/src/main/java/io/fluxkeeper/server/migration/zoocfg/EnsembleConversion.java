@@ -85,6 +85,15 @@ final class EnsembleConversion {
                 > (source.choice("standaloneEnabled", "true", "false").equals("true") ? 1 : 0);
     }
 
+    /** Whether other machines can reach the peer port. */
+    boolean hasRemotePeerPort() {
+        return hasPeerPort() && (!isOnLoopback() || source.flag("quorumListenOnAllIPs"));
+    }
+
+    private boolean isOnLoopback() {
+        return servers.stream().allMatch(server -> ServerLine.isLoopback(server.quorum()));
+    }
+
     /** The ids of all servers; empty for a standalone server. */
     Set<PeerId> ids() {
         return hasPeerPort()
@@ -100,8 +109,8 @@ final class EnsembleConversion {
         target.note(
                 "client",
                 "ZooKeeper had no equivalent of Fluxkeeper's native port, so this port listens only on this"
-                        + " machine. To use the command line and the console across peers, protect the native"
-                        + " port like the ZooKeeper ports and set its public address");
+                        + " machine. To use the command line and the console across peers, set its public"
+                        + " address, which needs a secret");
         if (!hasPeerPort()) {
             return;
         }
@@ -114,7 +123,7 @@ final class EnsembleConversion {
                 servers.stream()
                         .map(server -> "\n  " + server.id() + ": \"" + member(server) + "\"")
                         .collect(Collectors.joining()));
-        if (!servers.stream().allMatch(server -> ServerLine.isLoopback(server.quorum()))) {
+        if (!isOnLoopback()) {
             target.set(
                     ConfigKey.CLIENT,
                     new HostPort(ServerConfig.DEFAULT_CLIENTS.host(), ownProperty(this::nativePort, 0)));

@@ -10,14 +10,17 @@ import java.util.List;
  * a peer.
  */
 record TlsConversion(SourceSettings source, ConvertedConfig target) {
+    /** Call after the ports have been converted. */
     void convertClients() {
         boolean unified = source.flag("client.portUnification");
         boolean secure = source.number("secureClientPort", -1) > 0;
         if (!secure && !unified) {
             return;
         }
-        target.set(ConfigKey.TLS_CLIENTS, secure ? "required" : "both");
-        target.set(ConfigKey.ZOOKEEPER_PORT_TLS, unified ? "both" : "off");
+        target.set(ConfigKey.TLS_CLIENTS, "required");
+        if (unified || target.literals.has(ConfigKey.ZOOKEEPER_ADDRESS)) {
+            target.set(ConfigKey.ZOOKEEPER_PORT_TLS, unified ? "both" : "off");
+        }
         store("ssl.keyStore", ConfigKey.TLS_CERTIFICATE, ConfigKey.TLS_KEY_PASSWORD, "peer.pem");
         String clientAuth = source.choice("ssl.clientAuth", "need", "want", "none");
         target.set(ConfigKey.TLS_CLIENT_CERTIFICATES, clientAuth.equals("need") ? "required" : "optional");
@@ -55,7 +58,8 @@ record TlsConversion(SourceSettings source, ConvertedConfig target) {
         if (!tls && !unified) {
             return;
         }
-        target.set(ConfigKey.TLS_PEERS, unified ? "both" : "required");
+        // portUnification lets servers change to TLS one by one, but the peers all start with it.
+        target.set(ConfigKey.TLS_PEERS, "required");
         store("ssl.quorum.keyStore", ConfigKey.TLS_PEER_CERTIFICATE, ConfigKey.TLS_PEER_KEY_PASSWORD, "peer.pem");
         store("ssl.quorum.trustStore", ConfigKey.TLS_PEER_CA, ConfigKey.TLS_PEER_CA_PASSWORD, "ca.pem");
         refuseCustomChecks("ssl.quorum.");

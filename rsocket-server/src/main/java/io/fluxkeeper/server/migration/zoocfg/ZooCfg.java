@@ -68,18 +68,20 @@ public final class ZooCfg {
         if (logs != null) {
             target.note("dataLogDir", "to keep the journal on its own disk, set journal.directory");
         }
-        TlsConversion tls = new TlsConversion(source, target);
-        // These two must run first: the commands suggested in later notes depend on the TLS and access settings.
-        tls.convertClients();
-        new AccessConversion(source, target).convert();
         EnsembleConversion ensemble = new EnsembleConversion(source, target, id);
-        ensemble.convert();
+        TlsConversion tls = new TlsConversion(source, target);
+        ExposureConversion exposure = new ExposureConversion(target);
         new PortConversion(source, target).convert(ensemble.clientAddress());
-        new MetricsConversion(source, target).convert();
-
+        tls.convertClients();
         if (ensemble.hasPeerPort()) {
             tls.convertPeers();
         }
+        exposure.closeOtherPorts(ensemble.hasRemotePeerPort());
+        // The commands that later notes suggest depend on TLS, the secret and the required authentication.
+        new AccessConversion(source, target).convert();
+        exposure.declareOpenPort();
+        ensemble.convert();
+        new MetricsConversion(source, target).convert();
         sessions(source, target);
         RemainingKeys.report(source, target);
         return target.lines();

@@ -7,6 +7,8 @@ import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.config.TlsSettings;
+import io.fluxkeeper.server.config.TlsUse;
+import io.fluxkeeper.server.front.PortKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,10 +66,11 @@ public record ZooKeeperSetup(
             throw new IllegalArgumentException("dataDir and dataLogDir must be absolute paths");
         }
         ConvertedConfig target = new ConvertedConfig();
-        new TlsConversion(source, target).convertClients();
-        new AccessConversion(source, target).convert();
         EnsembleConversion ensemble = new EnsembleConversion(source, target, id.value());
         new PortConversion(source, target).convert(ensemble.clientAddress());
+        new TlsConversion(source, target).convertClients();
+        new AccessConversion(source, target).convert();
+        new ExposureConversion(target).declareOpenPort();
         Map<String, Long> settings = settings(source, warnings);
         if (source.flag("localSessionsEnabled")) {
             warnings.add("local sessions are in no log, and will expire; they own no ephemeral znodes");
@@ -148,7 +151,7 @@ public record ZooKeeperSetup(
                 .orElse(null);
     }
 
-    /** @throws IOException unless the peer has this server's id and addresses, and admits no more clients */
+    /** @throws IOException unless the peer has this server's id and addresses, and admits the same clients */
     public void requireReplaceableBy(ServerConfig peer) throws IOException {
         if (!refusals.isEmpty()) {
             throw new IOException(String.join(". ", refusals));
@@ -172,6 +175,18 @@ public record ZooKeeperSetup(
                 "zookeeper.secureClientPort",
                 secureAddress(),
                 tls == null ? null : tls.zooKeeper().securePort());
+        require(
+                !converted.has(ConfigKey.INSECURE)
+                        || peer.access().secret() == null
+                        || peer.access().isInsecure(PortKind.ZOOKEEPER),
+                "insecure must include zookeeper, or the secret would shut out ZooKeeper's clients");
+        require(
+                plainAddress() == null || tls == null || tls.zooKeeper().clientPort() != TlsUse.REQUIRED,
+                "zookeeper.clientPortTls must be off or both, because ZooKeeper accepts plaintext");
+        require(
+                !converted.has(ConfigKey.TLS_CERTIFICATE)
+                        || (tls != null && tls.files().certificate() != null),
+                "tls.certificate must be set, because ZooKeeper's clients trust its certificate");
         Set<String> schemes = converted.find(ConfigKey.REQUIRED).orElse(Set.of());
         require(
                 schemes.isEmpty() || !peer.access().required().isEmpty(),

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -25,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.server.DataTree;
@@ -158,6 +161,15 @@ final class FakeSite implements AutoCloseable {
                 .onErrorResume(answer -> Mono.just(StreamErrors.describe(answer)))
                 .blockOptional(SOON)
                 .orElseThrow();
+    }
+
+    String status(int id, UnaryOperator<FluxkeeperClientBuilder> credentials) {
+        return credentials
+                .apply(FluxkeeperClient.builder().addresses("127.0.0.1:" + port(2, id)))
+                .statusOfAllPeers(SOON)
+                .blockFirst(SOON)
+                .failure()
+                .getMessage();
     }
 
     void awaitStatus(String... parts) {

@@ -13,8 +13,10 @@ import io.fluxkeeper.server.migration.ZooKeeperFence.Stage;
 import io.fluxkeeper.server.runtime.PeerAssembly;
 import io.fluxkeeper.server.runtime.PeerSupervisor;
 import io.fluxkeeper.server.runtime.RunningPeer;
+import io.fluxkeeper.server.tls.Certificates;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +54,33 @@ class ReadinessTest {
         await().during(Duration.ofSeconds(1))
                 .until(() -> site.ids.stream()
                         .allMatch(id -> Files.notExists(site.fence(id).file())));
+    }
+
+    @Test
+    void onlyHoldersOfTheSecretTakePartOrSeeTheState() throws IOException {
+        Path secret = Files.writeString(directory.resolve("secret"), Certificates.newSecret());
+        Path foreign = Files.writeString(directory.resolve("foreign"), Certificates.newSecret());
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            for (int id : site.ids) {
+                site.text(id)
+                        .set(ConfigKey.SECRET, (id == 3 ? foreign : secret).toString())
+                        .set(ConfigKey.INSECURE, "zookeeper");
+            }
+            site.standBy();
+
+            await().untilAsserted(() -> assertThat(site.status(1, client -> client.secretFile(secret)))
+                    .contains("not ready", "peers [3]"));
+            assertThat(site.status(3, client -> client.secretFile(foreign))).contains("not ready", "peers [1, 2]");
+            assertThat(site.status(1)).contains("requires TLS");
+            assertThat(site.status(1, client -> client.tls(secret))).endsWith("see its log");
+            assertThat(site.status(1, client -> client.tls(secret).secretFile(foreign)))
+                    .endsWith("see its log");
+            try (Socket stranger = new Socket("127.0.0.1", site.reportPorts().getFirst())) {
+                stranger.getOutputStream().write('\n');
+                assertThat(stranger.getInputStream().read()).isEqualTo(-1);
+            }
+            assertNobodyFencesAfterTheStop(site);
+        }
     }
 
     @ParameterizedTest

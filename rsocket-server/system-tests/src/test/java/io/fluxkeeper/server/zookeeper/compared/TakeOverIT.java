@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
+import io.fluxkeeper.server.tls.Certificates;
 import io.fluxkeeper.server.zookeeper.compared.TakeOverSite.Port;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.zookeeper.ZooKeeper;
@@ -23,20 +25,15 @@ class TakeOverIT {
     void threeServersKeepTheirSessionsAndWrites() throws Exception {
         try (TakeOverSite site = new TakeOverSite(directory, 1, 2, 200)) {
             site.zooKeeperOptions.addAll(List.of("-Dzookeeper.snapCount=200", "-Dzookeeper.preAllocSize=64"));
+            Path secret = Files.writeString(directory.resolve("secret"), Certificates.newSecret());
+            site.peerFlags.addAll(List.of("--secret", secret));
             site.startZooKeepers();
             try (ZooKeeper negative = site.connect(SESSION_MILLIS, 200);
                     TakeOverWriter pinned = new TakeOverWriter(negative);
                     TakeOverWriter roaming = new TakeOverWriter(site.connect(SESSION_MILLIS))) {
                 assertThat(negative.getSessionId()).isNegative();
                 site.startPeers();
-                assertThat(Launcher.java("-XX:TieredStopAtLevel=1")
-                                .main(
-                                        "io.fluxkeeper.client.cli.Main",
-                                        "status",
-                                        "--connect",
-                                        site.addresses(Port.NATIVE))
-                                .run()
-                                .output())
+                assertThat(status(site, "--secret", secret))
                         .contains(
                                 TakeOverSite.READY,
                                 "lag ",
@@ -53,6 +50,8 @@ class TakeOverIT {
                 site.awaitLogs(TakeOverSite.COMPLETE);
                 roaming.assertNothingLost();
                 pinned.assertNothingLost();
+                assertThat(status(site)).contains("requires TLS").doesNotContain("LEADING");
+                assertThat(status(site, "--secret", secret)).contains("LEADING");
 
                 site.emptyPeer(200);
                 assertFenced(site, 200);
@@ -61,6 +60,14 @@ class TakeOverIT {
                 assertThat(negative.getEphemerals()).hasSize(1);
             }
         }
+    }
+
+    private static String status(TakeOverSite site, Object... credentials) {
+        return Launcher.java("-XX:TieredStopAtLevel=1")
+                .main("io.fluxkeeper.client.cli.Main", "status", "--connect", site.addresses(Port.NATIVE))
+                .arguments(credentials)
+                .run()
+                .output();
     }
 
     static void assertFenced(TakeOverSite site, int id) {

@@ -48,6 +48,9 @@ final class TakeOverSite implements AutoCloseable {
     String heap = "256m";
     String compiler = "-XX:TieredStopAtLevel=1";
 
+    /** Flags for every start of a peer. */
+    final List<Object> peerFlags = new ArrayList<>();
+
     private final Path directory;
     private final List<Integer> ports;
     private final Map<Integer, ChildProcess> zooKeepers = new HashMap<>();
@@ -180,6 +183,7 @@ final class TakeOverSite implements AutoCloseable {
                                 file(id, "zoo.cfg"),
                                 "--take-over-ports",
                                 joined(each -> "" + port(Port.REPORTS, each)),
+                                peerFlags,
                                 List.of(flags))
                         .start());
         return peer(id);
