@@ -1,4 +1,6 @@
-# A minimal three-peer ensemble; for production, use the Helm chart. Set your image, then run: kubectl apply -f fluxkeeper.yaml
+# A minimal three-peer ensemble; for production, use the Helm chart. Set your image, then run:
+#   fluxkeeper secret | kubectl create secret generic fluxkeeper --from-file=secret=/dev/stdin
+#   kubectl apply -f fluxkeeper.yaml
 # Clients in the cluster connect to fluxkeeper:7400, or to the three names below.
 apiVersion: v1
 kind: ConfigMap
@@ -106,6 +108,11 @@ spec:
             - name: NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
+            # These are variables, so that a change restarts the pods one by one. For an open ensemble, replace
+            # the first with {name: FLUXKEEPER_CFG_INSECURE, value: all}.
+            - {name: FLUXKEEPER_CFG_SECRET, value: /secret/secret}
+            - name: FLUXKEEPER_CFG_NAMES
+              value: fluxkeeper,fluxkeeper.$(NAMESPACE),fluxkeeper.$(NAMESPACE).svc,fluxkeeper.$(NAMESPACE).svc.cluster.local
           ports:
             - {name: clients, containerPort: 7400}
             - {name: peers, containerPort: 7500}
@@ -131,10 +138,14 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: configuration, mountPath: /etc/fluxkeeper}
+            - {name: secret, mountPath: /secret}
             - {name: temporary, mountPath: /tmp}
       volumes:
         - name: configuration
           configMap: {name: fluxkeeper}
+        # Without the Secret, the peer refuses to start, and its log says why.
+        - name: secret
+          secret: {secretName: fluxkeeper, defaultMode: 0440, optional: true}
         - name: temporary
           emptyDir: {}
   volumeClaimTemplates:

@@ -12,6 +12,13 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
+# An existing Secret whose key "secret" holds the output of `fluxkeeper secret`. It encrypts and closes every port.
+secretName: ""
+# The ports that stay open to anyone who can reach them: clients, zookeeper, admin, peers, or all.
+insecure: []
+# Further names for the peers' certificates, such as a load balancer's. Those of the Services and pods are included.
+names: []
+
 # A peer's memory request and limit: half for the heap, a quarter for network buffers, and a quarter for the JVM itself.
 # At least 1024.
 memoryMiB: 2048
@@ -25,18 +32,19 @@ storage:
   size: 10Gi
   className: ""
 
-# More keys of the peer's configuration file, nested, such as {access: {required: user, super: ["user:anna"]}}.
+# More keys of the peer's configuration file, nested, such as {access: {super: ["user:anna"]}}.
 # Quote passwords: Helm reads 0123 as the number 83, and yes as true.
 config: {}
 # Keep this longer than config.shutdownTimeout: a stopping leader first transfers leadership.
 terminationGracePeriodSeconds: 30
 
-# Port 2181, for ZooKeeper clients. With tls.secretName, it is the secure port.
+# Port 2181, for ZooKeeper clients. It needs TLS and a login, unless it is listed in insecure.
 zookeeper:
   enabled: true
 
+# Your own certificates. Without secretName, also set config.access.required or config.tls.clientCertificates.
 tls:
-  # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. Empty: no TLS.
+  # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it.
   secretName: ""
   # "both" also accepts plaintext, for enabling TLS without downtime.
   clients: required
@@ -57,9 +65,10 @@ spread:
   kubernetes.io/hostname: DoNotSchedule
 
 backup:
-  # An existing PersistentVolumeClaim for the backup files.
+  # An existing PersistentVolumeClaim for the backup files. With secretName, setting it schedules backups.
   claimName: ""
-  # A Secret whose key "token" holds a token of the user "backup". Setting it schedules backups, and makes that user an operator.
+  # Without secretName: a Secret whose key "token" holds a token of the user "backup". Setting it schedules backups, and
+  # makes that user an operator.
   tokenSecretName: ""
   # A Secret with tls.crt and tls.key, if config.tls.clientCertificates is "required".
   certificateSecretName: ""

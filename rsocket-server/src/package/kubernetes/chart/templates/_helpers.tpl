@@ -96,8 +96,31 @@ securityContext:
 - {name: RELEASE, value: {{ include "fluxkeeper.name" . | quote }}}
 - {name: DOMAIN, value: {{ include "fluxkeeper.domain" . }}}
 - {name: FLUXKEEPER_SERVER_OPTS, value: {{ print $memory " " (.Values.jvmOptions | default "") | trim | quote }}}
+{{- if .Values.secretName }}
+- {name: FLUXKEEPER_SECRET_FILE, value: /secret/secret}
+{{- end }}
 {{- if .Values.tls.secretName }}
 - {name: FLUXKEEPER_CA, value: /tls/ca.crt}
+{{- end }}
+{{- end }}
+
+{{/*
+The keys that close or open the ports; follows the variable PEER. They are not in the ConfigMap, because a pod that
+still runs 0.7.0 would read them when its container restarts, and refuse the file.
+*/}}
+{{- define "fluxkeeper.securityEnv" -}}
+{{- if .Values.secretName }}
+{{- $name := include "fluxkeeper.name" . }}
+{{- $names := .Values.names | default list }}
+{{- range list $name (print $name "-peers") (printf "%s-$(PEER).%s-peers" $name $name) }}
+  {{- $qualified := print . "." $.Release.Namespace }}
+  {{- $names = concat $names (list . $qualified (print $qualified ".svc") (print $qualified ".svc." $.Values.clusterDomain)) }}
+{{- end }}
+- {name: FLUXKEEPER_CFG_SECRET, value: /secret/secret}
+- {name: FLUXKEEPER_CFG_NAMES, value: {{ join "," $names | quote }}}
+{{- end }}
+{{- with .Values.insecure }}
+- {name: FLUXKEEPER_CFG_INSECURE, value: {{ join "," . | quote }}}
 {{- end }}
 {{- end }}
 
@@ -124,6 +147,9 @@ httpGet: {path: {{ index . 0 }}, port: admin}
 {{- define "fluxkeeper.mounts" -}}
 - {name: configuration, mountPath: /etc/fluxkeeper}
 - {name: temporary, mountPath: /tmp}
+{{- if .Values.secretName }}
+- {name: secret, mountPath: /secret}
+{{- end }}
 {{- if .Values.tls.secretName }}
 - {name: tls, mountPath: /tls}
 {{- end }}
@@ -134,6 +160,10 @@ httpGet: {path: {{ index . 0 }}, port: admin}
   configMap: {name: {{ include "fluxkeeper.name" . | quote }}, defaultMode: 0555}
 - name: temporary
   emptyDir: {}
+{{- with .Values.secretName }}
+- name: secret
+  secret: {secretName: {{ quote . }}, defaultMode: 0440, items: [{key: secret, path: secret}]}
+{{- end }}
 {{- end }}
 
 {{/* The mounts and volumes of a container that reads the peer's configuration. */}}

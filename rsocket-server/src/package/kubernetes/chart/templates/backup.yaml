@@ -1,4 +1,4 @@
-{{- if and .Values.backup.tokenSecretName (not .Values.restore) }}
+{{- if and .Values.backup.claimName (or .Values.secretName .Values.backup.tokenSecretName) (not .Values.restore) }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -23,9 +23,11 @@ spec:
               command: [/etc/fluxkeeper/backup, "{{ .Values.replicas }}", "{{ int .Values.backup.keep }}"]
               env:
                 {{- include "fluxkeeper.env" . | nindent 16 }}
+                {{- if not .Values.secretName }}
                 - name: TOKEN
                   valueFrom:
                     secretKeyRef: {name: {{ quote .Values.backup.tokenSecretName }}, key: token}
+                {{- end }}
                 {{- if .Values.backup.certificateSecretName }}
                 - {name: FLUXKEEPER_CERT, value: /certificate/tls.crt}
                 - {name: FLUXKEEPER_KEY, value: /certificate/tls.key}

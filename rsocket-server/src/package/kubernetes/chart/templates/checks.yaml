@@ -13,7 +13,7 @@
   {{- end }}
 {{- end }}
 
-{{- $managed := list "id" "ensemble" "data" "client" "peer" "admin" "acceptLoss" "found" "zookeeper.clientPort" "tls.certificate" "tls.key" "tls.ca" "tls.clients" "tls.peers" }}
+{{- $managed := list "id" "ensemble" "data" "client" "peer" "admin" "acceptLoss" "found" "secret" "insecure" "names" "zookeeper.clientPort" "tls.certificate" "tls.key" "tls.ca" "tls.clients" "tls.peers" }}
 {{- range $managed }}
   {{- $path := splitList "." . }}
   {{- if hasKey (contains "." . | ternary (get $config (first $path) | default dict) $config) (last $path) }}
@@ -23,12 +23,12 @@
 {{- $zooKeeperPorts := list "secureClientPort" "secureClientPortAddress" "clientPortAddress" }}
 {{- range $zooKeeperPorts }}
   {{- if hasKey (get $config "zookeeper" | default dict) . }}
-    {{- fail (printf "config.zookeeper.%s must not be set: ZooKeeper clients use port 2181, with TLS if tls.secretName is set" .) }}
+    {{- fail (printf "config.zookeeper.%s must not be set: ZooKeeper clients use port 2181, with or without TLS" .) }}
   {{- end }}
 {{- end }}
 {{- $keys := printf "%s|zookeeper(%s)" (join "|" $managed) (join "|" $zooKeeperPorts) | replace "." "" }}
 {{- range .Values.extraEnv }}
-  {{- if regexMatch (printf "^(PEER|RELEASE|DOMAIN|FLUXKEEPERSERVEROPTS|FLUXKEEPERCFG(?i:%s))$" $keys) (regexReplaceAll "[-_.]" .name "") }}
+  {{- if regexMatch (printf "^(PEER|RELEASE|DOMAIN|FLUXKEEPERSERVEROPTS|FLUXKEEPERSECRETFILE|FLUXKEEPERCFG(?i:%s))$" $keys) (regexReplaceAll "[-_.]" .name "") }}
     {{- fail (printf "extraEnv must not set %s: the chart manages it (see values.yaml and kubernetes.md)" .name) }}
   {{- end }}
 {{- end }}
@@ -45,12 +45,38 @@
   {{- fail "image.repository must not have a tag: set image.tag" }}
 {{- end }}
 
+{{- /* A peer refuses such ports too, but only once the rollout has stopped its predecessor. */}}
+{{- $open := list }}
+{{- if .Values.tls.secretName }}
+  {{- $login := or .Values.secretName (dig "access" "required" "" $config) (eq (dig "tls" "clientCertificates" "" $config) "required") }}
+  {{- if eq .Values.tls.clients "both" }}
+    {{- $open = list "clients" "zookeeper" "admin" }}
+  {{- else if not $login }}
+    {{- $open = list "clients" "zookeeper" }}
+  {{- end }}
+  {{- if eq .Values.tls.peers "both" }}
+    {{- $open = append $open "peers" }}
+  {{- end }}
+{{- else if not .Values.secretName }}
+  {{- $open = list "clients" "zookeeper" "admin" "peers" }}
+{{- end }}
+{{- if ne (dig "zookeeper" "clientPortTls" "required" $config | toString) "required" }}
+  {{- $open = append $open "zookeeper" | uniq }}
+{{- end }}
+{{- range concat (.Values.insecure | default list) (empty .Values.zookeeper.enabled | ternary (list "zookeeper") list) }}
+  {{- $open = eq . "all" | ternary list (without $open .) }}
+{{- end }}
+{{- with join "," $open }}
+  {{- $close := printf "Run\n  fluxkeeper secret | kubectl create secret generic %s -n %s --from-file=secret=/dev/stdin\nand add --set secretName=%s" $name $.Release.Namespace $name }}
+  {{- fail (printf "these ports would be open to anyone: %s. %s. To leave them open, add --set 'insecure={%s}'. A running ensemble first needs both: see \"Upgrade from 0.7.0\" in kubernetes.md" . ($.Values.secretName | empty | ternary $close "Require TLS on them") .) }}
+{{- end }}
+
 {{- if and (or .Values.backup.tokenSecretName .Values.restore) (not .Values.backup.claimName) }}
   {{- fail "backup.claimName must name the volume for backups" }}
 {{- end }}
-{{- if .Values.backup.tokenSecretName }}
+{{- if and .Values.backup.tokenSecretName (not .Values.secretName) }}
   {{- if not (or .Values.tls.secretName (dig "access" "plain" false $config)) }}
-    {{- fail "backups need tls.secretName, or config.access.plain=true to send the token unencrypted" }}
+    {{- fail "backups need secretName, tls.secretName, or config.access.plain=true to send the token unencrypted" }}
   {{- end }}
   {{- if and (eq (dig "tls" "clientCertificates" "" $config) "required") (not .Values.backup.certificateSecretName) }}
     {{- fail "backups need backup.certificateSecretName, because client certificates are required" }}

@@ -30,6 +30,8 @@ spec:
           command: [/etc/fluxkeeper/restore, {{ quote .Values.restore }}{{ if .Values.restoreClientsStopped }}, "--clients-stopped"{{ end }}]
           env:
             {{- include "fluxkeeper.env" . | nindent 12 }}
+            - {name: PEER, value: "1"}
+            {{- include "fluxkeeper.securityEnv" . | trim | nindent 12 }}
           {{- include "fluxkeeper.extraEnv" . | nindent 10 }}
           volumeMounts:
             {{- include "fluxkeeper.peerMounts" . | nindent 12 }}

@@ -41,6 +41,7 @@ spec:
             - name: PEER
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}
+            {{- include "fluxkeeper.securityEnv" . | trim | nindent 12 }}
             # Commands run by kubectl exec share the peer's memory limit.
             - {name: FLUXKEEPER_OPTS, value: -Xmx64m}
             {{- if .Values.tls.secretName }}

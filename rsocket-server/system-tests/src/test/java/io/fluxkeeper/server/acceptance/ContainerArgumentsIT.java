@@ -31,12 +31,14 @@ class ContainerArgumentsIT {
     @TempDir
     Path directory;
 
-    private final Map<String, String> variables = new HashMap<>();
+    private final Map<String, String> variables = new HashMap<>(Map.of("FLUXKEEPER_CFG_INSECURE", "all"));
 
     @BeforeAll
     static void replaceLauncher() throws IOException {
         ReleaseArchive.unpack(home);
         Files.writeString(home.resolve("bin/fluxkeeper"), "#!/bin/sh\necho \"$@\"\n");
+        Path entrypoint = home.resolve("bin/container-entrypoint");
+        Files.writeString(entrypoint, Files.readString(entrypoint).replace("=/run/secrets/", "=secrets/"));
     }
 
     @Test
@@ -92,6 +94,27 @@ class ContainerArgumentsIT {
         variables.put(name, value);
 
         assertThat(container("")).isEqualTo(expected.replace("LISTEN", LISTEN));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            server                           | true  | server --secret secrets/fluxkeeper LISTEN --data /data/peer
+            server --id 1 --ensemble 1=a:1:2 | true  | server --secret secrets/fluxkeeper --data /data/peer --id 1 --ensemble 1=a:1:2
+            server check --id 1              | true  | server check --secret secrets/fluxkeeper --data /data/peer --id 1
+            server --secret other            | true  | server LISTEN --data /data/peer --secret other
+            server --config tls.yaml         | false | server LISTEN --data /data/peer --config tls.yaml
+            server --client 127.0.0.1:1      | false | server --data /data/peer --client 127.0.0.1:1
+            server --help                    | false | server LISTEN --data /data/peer --help
+            secret                           | false | secret
+            """)
+    void aMountedSecretIsTheDefault(String arguments, boolean mounted, String expected) throws Exception {
+        variables.clear();
+        Files.writeString(directory.resolve("tls.yaml"), "tls:\n  certificate: peer.pem");
+        if (mounted) {
+            Files.createFile(Files.createDirectory(directory.resolve("secrets")).resolve("fluxkeeper"));
+        }
+
+        assertThat(container(arguments)).isEqualTo(expected.replace("LISTEN", LISTEN));
     }
 
     @Test

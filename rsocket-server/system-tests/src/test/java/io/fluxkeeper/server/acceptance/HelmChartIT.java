@@ -8,6 +8,7 @@ import io.fluxkeeper.server.kubernetes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class HelmChartIT extends Installation {
     private static final String EVERYTHING =
-            "replicas=5,tls.secretName=tls,storage.className=fast,config.webSocketPort=7800,"
+            "replicas=5,insecure={zookeeper},names={fk.example},tls.secretName=tls,storage.className=fast,config.webSocketPort=7800,"
                     + "backup.claimName=backups,backup.tokenSecretName=token,backup.certificateSecretName=job,"
                     + "image.repository=registry:5000/fk,cpu=1.5,storage.size=1500Mi,backup.schedule=@daily,terminationGracePeriodSeconds=90,"
                     + "cpuLimit=2,extraEnv[0].name=TZ,extraEnv[0].value=UTC,extraEnvFrom[0].secretRef.name=keys,"
@@ -51,11 +52,15 @@ class HelmChartIT extends Installation {
                 "replicas=3",
                 "replicas=1,zookeeper.enabled=false,networkPolicy.enabled=false",
                 "config=null,podAnnotations=null,jvmOptions=null,readinessProbe=null,extraEnv=null",
+                "secretName=,insecure={all}",
+                "secretName=,insecure={clients,admin,peers},zookeeper.enabled=false",
+                "backup.claimName=backups,insecure=null,names=null",
+                EVERYTHING + ",secretName=,insecure=null,config.access.required=user",
                 EVERYTHING,
                 EVERYTHING + ",restore=file,restoreClientsStopped=true"
             })
     void passesLintTheSchemasAndTheRestrictedPodSecurityStandard(String values) {
-        cluster.run("helm lint --strict kubernetes/chart --set '" + values + "'");
+        cluster.run("helm lint --strict kubernetes/chart --set 'secretName=s," + values + "'");
         cluster.run(
                 template(values) + " | kubectl create --dry-run=server --validate=strict --warnings-as-errors -f -");
     }
@@ -87,15 +92,60 @@ class HelmChartIT extends Installation {
             config.zookeeper.secureClientPort=2281      | ZooKeeper clients use port 2181
             config.zookeeper.clientPortAddress=::1      | ZooKeeper clients use port 2181
             restore=file                                | backup.claimName must
-            backup.claimName=b,backup.tokenSecretName=t | backups need tls.secretName
+            secretName=                                 | kubectl create secret generic fluxkeeper
+            secretName=,insecure={clients,peers}        | open to anyone: zookeeper,admin.
+            secretName=,tls.secretName=tls              | open to anyone: clients,zookeeper.
+            tls.secretName=tls,tls.peers=both           | open to anyone: peers.
+            tls.secretName=tls,tls.clients=both         | open to anyone: clients,zookeeper,admin.
+            config.zookeeper.clientPortTls=off          | open to anyone: zookeeper.
+            insecure={client}                           | insecure
+            config.insecure=all                         | config.insecure must not be set
+            extraEnv[0].name=FLUXKEEPER_CFG_INSECURE    | extraEnv must not set FLUXKEEPER_CFG_INSECURE
+            secretName=,insecure={all},backup.claimName=b,backup.tokenSecretName=t | backups need secretName
             """)
     void rejectsWrongValues(String values, String message) {
         assertThat(cluster.refusal(template(values))).contains(message);
     }
 
     @Test
+    void theSecretClosesThePeer() throws Exception {
+        PackagedPeer peer = new PackagedPeer(this).withSecret().startPod(cluster.run(template("names={fk.example}")));
+
+        peer.assertClosed();
+        assertThat(peer.word("srvr")).doesNotContain("Zxid");
+        for (String name : List.of("fluxkeeper", "fluxkeeper-1.fluxkeeper-peers.default", "fk.example")) {
+            peer.assertCertifiedFor(name);
+        }
+    }
+
+    @Test
+    void theFirstStepOfAnUpgradeAdmitsEverybody() throws Exception {
+        PackagedPeer peer = new PackagedPeer(this).withSecret().startPod(cluster.run(template("insecure={all}")));
+
+        peer.assertOpen();
+        assertThat(peer.word("srvr")).contains("Zxid");
+    }
+
+    /** During a rollout, a container of 0.7.0 may restart with the new ConfigMap, and must know all its keys. */
+    @Test
+    void theSecretChangesOnlyThePods() {
+        String configMap = " -s templates/configmap.yaml";
+
+        assertThat(cluster.run(template("insecure={zookeeper},names={fk.example}") + configMap))
+                .isEqualTo(cluster.run(template("secretName=,insecure={all}") + configMap))
+                .doesNotContain("insecure");
+    }
+
+    @Test
+    void theBackupJobNeedsOnlyTheSecret() {
+        assertThat(cluster.run(template("backup.claimName=backups") + " -s templates/backup.yaml"))
+                .contains("FLUXKEEPER_SECRET_FILE", "secretName: \"s\"")
+                .doesNotContain("TOKEN");
+    }
+
+    @Test
     void aRestoreNeitherStartsEmptyPeersNorReusesVolumes() {
-        String install = "helm install lost kubernetes/chart --set backup.claimName=backups,restore=file";
+        String install = "helm install lost kubernetes/chart --set secretName=s,backup.claimName=backups,restore=file";
         cluster.run(install);
 
         assertThat(cluster.refusal("helm upgrade lost kubernetes/chart --reuse-values --set restore="))
@@ -136,15 +186,16 @@ class HelmChartIT extends Installation {
                         "..startupProbe.httpGet.path")
                 .collect(Collectors.joining("};{", "{", "}"));
 
-        assertThat(cluster.run("helm template a kubernetes/chart -s templates/statefulset.yaml -f " + values
-                        + " | kubectl create --dry-run=server -f - -o jsonpath=\"" + fields + "\" 2> /dev/null"))
+        assertThat(cluster.run("helm template a kubernetes/chart --set secretName=s -s templates/statefulset.yaml -f "
+                        + values + " | kubectl create --dry-run=server -f - -o jsonpath=\"" + fields
+                        + "\" 2> /dev/null"))
                 .isEqualTo("peer logs;1500m;keys;tuning;20 5;7 30;60;/livez");
     }
 
     @Test
     void emptyListsAdmitOnlyThePeersAndTheBackupJob() {
         String rules = cluster.run("""
-                helm template a kubernetes/chart -s templates/networkpolicy.yaml --set-json 'networkPolicy={"clients":[],"admin":[]}' |
+                helm template a kubernetes/chart --set secretName=s -s templates/networkpolicy.yaml --set-json 'networkPolicy={"clients":[],"admin":[]}' |
                   kubectl create --dry-run=server -f - -o jsonpath='{range .spec.ingress[*]}{.ports[*].port} from {.from..app};{end}'
                 """);
 
@@ -154,7 +205,7 @@ class HelmChartIT extends Installation {
     @Test
     void peersAreSpreadOverNodesAndZones() {
         String constraints = cluster.run("""
-                helm template a kubernetes/chart -s templates/statefulset.yaml | kubectl create --dry-run=server -f - \
+                helm template a kubernetes/chart --set secretName=s -s templates/statefulset.yaml | kubectl create --dry-run=server -f - \
                 -o jsonpath='{range ..topologySpreadConstraints[*]}{.topologyKey} {.labelSelector..app};{end}'
                 """);
 
@@ -191,6 +242,7 @@ class HelmChartIT extends Installation {
     @Test
     void thePeerAcceptsOnAndOffFromAValuesFile() throws IOException {
         ServerConfig config = peerConfig("""
+                insecure: [zookeeper]
                 config:
                   audit: on
                   webSocketPort: off
@@ -247,7 +299,7 @@ class HelmChartIT extends Installation {
     @Test
     void servicesAndPoliciesSelectOnlyPeers() {
         String selected = cluster.run("""
-                helm template a kubernetes/chart -s templates/services.yaml -s templates/networkpolicy.yaml -s templates/disruptionbudget.yaml |
+                helm template a kubernetes/chart --set secretName=s -s templates/services.yaml -s templates/networkpolicy.yaml -s templates/disruptionbudget.yaml |
                   kubectl create --dry-run=server -f - -o jsonpath='{.spec..ensemble};'
                 """);
 
@@ -265,8 +317,8 @@ class HelmChartIT extends Installation {
                 """);
         Files.writeString(directory.resolve("values.yaml"), """
                 global: {region: north}
-                locks: {enabled: true, fullnameOverride: "{{ .Release.Name }}-locks"}
-                jobs: {enabled: true, fullnameOverride: jobs}
+                locks: {enabled: true, secretName: s, fullnameOverride: "{{ .Release.Name }}-locks"}
+                jobs: {enabled: true, secretName: s, fullnameOverride: jobs}
                 """);
         cluster.run("cp -r kubernetes/chart "
                 + Files.createDirectory(directory.resolve("charts")).resolve("fluxkeeper"));
@@ -275,7 +327,7 @@ class HelmChartIT extends Installation {
 
     /** The configuration that peer 1 reads, given this values file. */
     private ServerConfig peerConfig(String values) throws IOException {
-        String yaml = cluster.run("helm template a kubernetes/chart -s templates/configmap.yaml -f "
+        String yaml = cluster.run("helm template a kubernetes/chart --set secretName=s -s templates/configmap.yaml -f "
                 + Files.writeString(directory.resolve("values.yaml"), values)
                 + " | kubectl create --dry-run=server -f - -o jsonpath='{.data.peer\\.yaml}'");
         return ServerConfig.of(
@@ -283,6 +335,6 @@ class HelmChartIT extends Installation {
     }
 
     private static String template(String values) {
-        return "helm template fluxkeeper kubernetes/chart --set '" + values + "'";
+        return "helm template fluxkeeper kubernetes/chart --set 'secretName=s," + values + "'";
     }
 }

@@ -18,6 +18,16 @@ class KubernetesProcedures extends Installation {
     private static final String UPGRADE = "helm upgrade fluxkeeper kubernetes/chart --reuse-values ";
     private static final String DOMAIN = ".fluxkeeper-peers.default.svc.cluster.local";
 
+    private static final String SECRET = "secretName: fluxkeeper\n";
+    private static final String CREATE_VOLUME = """
+            kubectl create -f - << END
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: backups}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+            END
+            """;
+
     private TestCluster cluster;
 
     @BeforeEach
@@ -34,7 +44,7 @@ class KubernetesProcedures extends Installation {
 
     @Test
     void scalesUpAndDownWithoutRestarts() throws IOException {
-        install("");
+        install(SECRET + "insecure: [zookeeper]");
         assertThat(cluster.run("kubectl exec fluxkeeper-1 -- bash -c 'exec 3<> /dev/tcp/fluxkeeper-2" + DOMAIN
                         + "/2181; printf ruok >&3; cat <&3'"))
                 .isEqualTo("imok");
@@ -56,7 +66,7 @@ class KubernetesProcedures extends Installation {
     }
 
     @Test
-    void backsUpAndRestoresWithTlsAndRequiredAuthentication() throws IOException {
+    void backsUpAndRestoresWithOwnCertificatesAndRequiredAuthentication() throws IOException {
         cluster.run("""
                 certify() { openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$1 -keyout $1.key -out $1.crt "${@:2}"; }
                 certify ca
@@ -64,19 +74,13 @@ class KubernetesProcedures extends Installation {
                 certify job -CA ca.crt -CAkey ca.key
                 kubectl create secret generic peers --from-file=ca.crt,tls.crt,tls.key
                 kubectl create secret tls job --cert job.crt --key job.key
-                kubectl create -f - << END
-                apiVersion: v1
-                kind: PersistentVolumeClaim
-                metadata: {name: backups}
-                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-                END
-                """.formatted(DOMAIN));
+                """.formatted(DOMAIN) + CREATE_VOLUME);
         install("""
                 tls: {secretName: peers}
                 backup: {keep: 1, certificateSecretName: job}
                 config: {consensus: multi-paxos, access: {required: user}, tls: {clientCertificates: required}}
                 """);
-        cluster.run(commands("Back up", 0));
+        cluster.run(commands("Back up", 1));
         assertThat(events("started"))
                 .as("the new operator needs a rolling restart")
                 .hasSize(6);
@@ -86,19 +90,38 @@ class KubernetesProcedures extends Installation {
         assertThat(file).hasLineCount(1).isNotEqualTo(older);
         cluster.run(cli(1, "set /kept third"));
 
-        String restore =
-                commands("Restore", 0).replace("--wait-for-jobs", "--wait-for-jobs --set restoreClientsStopped=true");
         assertThat(cluster.refusal(UPGRADE + "--set restore=" + file)).contains("only with helm install");
-        cluster.run("FILE=" + file + "\n" + restore);
+        cluster.run("FILE=" + file + "\n" + restoreCommands());
 
         awaitVoters(3);
         assertThat(cluster.run(cli(3, "get /kept"))).contains("second");
         assertThat(events("crashed|killed")).isEmpty();
     }
 
+    /** The kubelet updates no volumes, so the restored pods are the first to see the rotated secret. */
+    @Test
+    void closesAnOpenEnsembleAndRestoresItWithARotatedSecret() throws IOException {
+        install("insecure: [all]");
+        cluster.run(commands("Upgrade from 0.7.0", 0));
+        cluster.run(commands("Install", 1));
+        assertThat(cluster.run(application("") + " get /kept")).contains("first");
+
+        cluster.run(commands("Upgrade from 0.7.0", 1));
+        assertThat(cluster.refusal(application("") + " get /kept")).contains("requires TLS");
+        String token = "FLUXKEEPER_TOKEN=$(kubectl get secret shop-token -o jsonpath='{.data.token}' | base64 -d)";
+        assertThat(cluster.run(application(token) + " get /kept")).contains("first");
+
+        cluster.run(CREATE_VOLUME + commands("Back up", 0));
+        String file = backUp("daily");
+        cluster.run(commands("Rotate the secret", 0) + commands("Rotate the secret", 1));
+        cluster.run("FILE=" + file + "\n" + restoreCommands());
+        assertThat(cluster.run(cli(3, "get /kept"))).contains("first");
+        assertThat(events("crashed|killed")).isEmpty();
+    }
+
     @Test
     void survivesACrashALostVolumeAndALostMajority() throws IOException {
-        install("");
+        install(SECRET);
         restart(1, "kill -KILL $(ps -o pid= --ppid $(< pods/fluxkeeper-2/pid))");
 
         restart(1, commands("Replace a volume", 0));
@@ -113,6 +136,7 @@ class KubernetesProcedures extends Installation {
 
     @Test
     void thePlainManifestStartsBeforeDnsKnowsItsPods() throws IOException {
+        cluster.run("bin/fluxkeeper secret | kubectl create secret generic fluxkeeper --from-file=secret=/dev/stdin");
         cluster.run("kubectl apply -f kubernetes/fluxkeeper.yaml");
         cluster.await("grep crashed kubelet.log || " + readyPods(3));
 
@@ -160,6 +184,16 @@ class KubernetesProcedures extends Installation {
 
     private static String cli(int peer, String arguments) {
         return "kubectl exec fluxkeeper-" + peer + " -- /etc/fluxkeeper/cli --timeout 1m " + arguments;
+    }
+
+    /** The command line in a pod, with these variables instead of the secret. */
+    private static String application(String variables) {
+        return "kubectl exec fluxkeeper-1 -- env -u FLUXKEEPER_SECRET_FILE " + variables + " fluxkeeper -c fluxkeeper-2"
+                + DOMAIN + ":7400";
+    }
+
+    private static String restoreCommands() throws IOException {
+        return commands("Restore", 0).replace("--wait-for-jobs", "--wait-for-jobs --set restoreClientsStopped=true");
     }
 
     private static String commands(String heading, int block) throws IOException {

@@ -6,17 +6,27 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Turns a pod's user, variables and volumes into the options that the script {@code container} passes to Bubblewrap. */
 record PodSandbox(KubernetesApi api, JsonNode pod) {
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\((\\w+)\\)");
+
     void prepare() throws IOException, InterruptedException {
         JsonNode container = pod.at("/spec/containers/0");
         List<String> options = new ArrayList<>(
                 List.of("--uid", pod.at("/spec/securityContext/runAsUser").asText()));
+        Map<String, String> earlier = new HashMap<>();
         for (JsonNode variable : container.path("env")) {
-            options.addAll(List.of("--setenv", variable.path("name").asText(), value(variable)));
+            String value = REFERENCE
+                    .matcher(value(variable))
+                    .replaceAll(found -> Matcher.quoteReplacement(earlier.getOrDefault(found.group(1), found.group())));
+            earlier.put(variable.path("name").asText(), value);
+            options.addAll(List.of("--setenv", variable.path("name").asText(), value));
         }
         for (JsonNode mount : container.path("volumeMounts")) {
             for (JsonNode volume : pod.at("/spec/volumes")) {
