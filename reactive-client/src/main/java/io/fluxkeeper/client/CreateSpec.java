@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path in a sequential mode, the prefix before the sequence number, which may end with {@code /}
  * @param data null is distinct from empty; must not be modified before the response arrives
- * @param acl the access control list; null for unrestricted access
+ * @param acl the access control list; null to inherit the parent's
  * @param timeToLive the service deletes the znode once it has no children and has not been modified for this long; null
  *     for no TTL
  */
@@ -33,7 +33,7 @@ public record CreateSpec(
         options = Set.copyOf(options);
     }
 
-    /** Specifies a persistent znode without data and with unrestricted access. */
+    /** Specifies a persistent znode without data, which inherits its parent's ACL. */
     public static CreateSpec of(String path) {
         return new CreateSpec(path, NullableBytes.of(null), CreateMode.PERSISTENT, null, null, Set.of());
     }
@@ -56,7 +56,7 @@ public record CreateSpec(
 
     /**
      * Returns a copy that also creates any missing parents, in the same transaction. The parents are persistent, have
-     * no data, and get the same ACL as the new znode.
+     * no data, and get the same ACL as the new znode, or inherit theirs if it does.
      */
     public CreateSpec withParents() {
         return with(CreateOption.PARENTS);

@@ -7,7 +7,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Creates missing znodes, such as the client's root or a znode's parents. Each gets its own request, so that the parents are open whatever
+ * Creates missing znodes, such as the client's root or a znode's parents. Each gets its own request, so that the parents inherit their ACL whatever
  * the znode's ACL is.
  */
 final class MissingZnodes {

@@ -27,7 +27,7 @@ public final class MultiBuilder {
         return add(() -> new Operation.Create(path, NullableBytes.of(data), mode, null));
     }
 
-    /** @param acl the access control list; null for unrestricted access */
+    /** @param acl the access control list; null to inherit the parent's */
     public MultiBuilder create(String path, byte @Nullable [] data, CreateMode mode, @Nullable List<Acl> acl) {
         return add(() -> new Operation.Create(path, NullableBytes.of(data), mode, acl));
     }

@@ -17,8 +17,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Sets a znode's data, or creates the znode and its parents. That is the {@code put} operation, except in a recipe, whose znodes must
- * inherit their ACL, and at a path that the operation does not accept. Those use a conditional transaction, or separate writes if the
+ * Sets a znode's data, or creates the znode and its parents. That is the {@code put} operation, except in a recipe, whose directories
+ * inherit a wider ACL, and at a path that the operation does not accept. Those use a conditional transaction, or separate writes if the
  * znode is writable but not readable, or if the data is too large to send once per branch.
  */
 final class Upsert {

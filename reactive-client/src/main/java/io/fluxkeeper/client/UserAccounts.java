@@ -101,7 +101,7 @@ public final class UserAccounts {
                 .onErrorResume(NodeExistsException.class, alreadyExists -> Mono.empty());
     }
 
-    /** Changes the password. Connections authenticated with the old password stay open, and ACLs are unaffected. */
+    /** Changes the password, and closes the connections authenticated with the old one. The tokens stay valid. */
     public Mono<Void> setPassword(String name, String password) {
         return hash(password)
                 .flatMap(hash -> change(name, account -> account.withPassword(hash)))

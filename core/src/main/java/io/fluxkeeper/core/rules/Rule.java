@@ -67,7 +67,13 @@ public enum Rule {
     FAIR_BUSY_VALUES(9),
 
     /** The setting {@code zooKeeperExistsAcl} exists. */
-    ZOOKEEPER_EXISTS_ACL(9);
+    ZOOKEEPER_EXISTS_ACL(9),
+
+    /** The znodes that a put creates inherit their parent's ACL. Before, they were open. */
+    INHERITING_PUTS(10),
+
+    /** Deleting a znode also needs a permission on the znode itself. Before, its parent's ACL alone decided. */
+    PROTECTED_CHILDREN(10);
 
     private final int since;
 

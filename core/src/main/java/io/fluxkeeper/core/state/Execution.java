@@ -190,7 +190,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             return Outcome.answer(earlyReply);
         }
         try {
-            TreePlan plan = planOf(stamp).withAuthorizer(authorizerFor(write.identities()));
+            TreePlan plan = planFor(sessionOf(stamp), authorizerFor(write.identities()), write.parentDecides());
             Refused refused = plan.execute(write.operations(), write.multi());
             return refused != null
                     ? new Outcome(refused, null, stamp, null, null, null, null)
@@ -213,7 +213,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             ConditionEvaluator conditions = new ConditionEvaluator(tree, choice.when());
             Refused refused = conditions.checkReadAccess(access, zxid);
             boolean hold = refused == null && conditions.allTrue();
-            TreePlan plan = planOf(stamp).withAuthorizer(access);
+            TreePlan plan = planFor(sessionOf(stamp), access, false);
             refused = refused == null ? execute(plan, choice, hold) : refused;
             if (refused != null) {
                 return new Outcome(refused, null, stamp, null, null, null, null);
@@ -246,7 +246,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         if (live == null || live.session().generation() != claim.generation()) {
             return Outcome.answer(new ServerReply.MultiDone(zxid, List.of()));
         }
-        TreePlan plan = planFor(claim.session()).withAuthorizer(authorizerFor(claim.identities()));
+        TreePlan plan = planFor(claim.session(), authorizerFor(claim.identities()), false);
         Refused refused = plan.claim(claim.queue(), claim.consumer(), claim.count());
         return refused != null
                 ? Outcome.answer(refused)
@@ -257,17 +257,23 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         return rule.holdsAt(sessions.settings().semanticsVersion());
     }
 
-    private TreePlan planOf(@Nullable WriteStamp stamp) {
-        return planFor(stamp == null ? SessionId.NONE : stamp.session());
+    private static SessionId sessionOf(@Nullable WriteStamp stamp) {
+        return stamp == null ? SessionId.NONE : stamp.session();
     }
 
-    private TreePlan planFor(SessionId session) {
+    /** @param parentDecides see {@link Write#parentDecides} */
+    private TreePlan planFor(SessionId session, WriteAuthorizer writer, boolean parentDecides) {
         TreePlan plan = tree.plan(zxid, timeMillis, session, sessions.settings().ephemeralsMax())
+                .withAuthorizer(writer)
+                .withInheritingPuts(follows(Rule.INHERITING_PUTS))
                 .withBlobs(values)
                 .withQueueProgress(follows(Rule.QUEUE_PROGRESS))
                 .boundingDeletedData(undo.isEnabled())
                 .pruningLocks(follows(Rule.RECIPES))
                 .inheritingAcls(follows(Rule.INHERITED_ACLS));
+        if (follows(Rule.PROTECTED_CHILDREN) && !parentDecides) {
+            plan.protectingChildrenFrom(writer);
+        }
         return follows(Rule.QUOTAS) ? plan.withinQuotas() : plan;
     }
 

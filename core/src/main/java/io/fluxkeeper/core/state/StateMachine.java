@@ -193,6 +193,11 @@ public final class StateMachine {
         return follows(Rule.BLOCK_PLACEHOLDERS);
     }
 
+    /** Whether execution checks the ACL of a deleted znode, and not only its parent's. */
+    public boolean protectsChildren() {
+        return follows(Rule.PROTECTED_CHILDREN);
+    }
+
     boolean follows(Rule rule) {
         return rule.holdsAt(semanticsVersion());
     }

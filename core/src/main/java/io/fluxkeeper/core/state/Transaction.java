@@ -105,14 +105,26 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
      * @param generation the session's generation on the peer that received the request; 0 without a stamp
      * @param multi whether the client sent a multi request, which may contain just one operation
      * @param identities the client's identities, as resolved by the peer that received the request
+     * @param parentDecides whether that peer exempts the client from {@link Rule#PROTECTED_CHILDREN}. Logged, because the other peers
+     *     may be configured differently
      */
     public record Write(
             @Nullable WriteStamp stamp,
             long generation,
             boolean multi,
             List<Operation> operations,
-            List<Identity> identities)
+            List<Identity> identities,
+            boolean parentDecides)
             implements Body {
+        public Write(
+                @Nullable WriteStamp stamp,
+                long generation,
+                boolean multi,
+                List<Operation> operations,
+                List<Identity> identities) {
+            this(stamp, generation, multi, operations, identities, false);
+        }
+
         /**
          * Returns a form of this write that the given semantics version supports. If the version has no container
          * znodes, the write creates persistent znodes instead.

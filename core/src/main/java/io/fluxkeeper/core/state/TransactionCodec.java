@@ -56,6 +56,7 @@ public final class TransactionCodec {
     private static final int CLAIM = 14;
     private static final int SHRINK_UNDO_LOG = 15;
     private static final int REPLACE_UNDO_BLOCK = 16;
+    private static final int WRITE_BY_PARENTS_ACL = 17;
 
     /** The minimum encoded size of a setting's name and value. */
     private static final int CHANGE_BYTES_MIN = Integer.BYTES + Long.BYTES;
@@ -86,8 +87,8 @@ public final class TransactionCodec {
 
     /** Whether the transaction is a client's write to the tree. */
     public static boolean isWrite(byte[] encoded) {
-        return encoded.length > KIND_AT
-                && (encoded[KIND_AT] == WRITE || encoded[KIND_AT] == WHEN || encoded[KIND_AT] == CLAIM);
+        int kind = encoded.length > KIND_AT ? encoded[KIND_AT] : 0;
+        return kind == WRITE || kind == WRITE_BY_PARENTS_ACL || kind == WHEN || kind == CLAIM;
     }
 
     /** Whether the transaction is a client's write to the tree, or belongs to a session. */
@@ -148,8 +149,8 @@ public final class TransactionCodec {
     }
 
     private static int kindOf(Body body) {
-        if (body instanceof Write) {
-            return WRITE;
+        if (body instanceof Write write) {
+            return write.parentDecides() ? WRITE_BY_PARENTS_ACL : WRITE;
         } else if (body instanceof OpenSession) {
             return OPEN_SESSION;
         } else if (body instanceof AttachSession) {
@@ -228,13 +229,14 @@ public final class TransactionCodec {
 
     private static Body readBody(BinaryReader in, int kind) {
         return switch (kind) {
-            case WRITE ->
+            case WRITE, WRITE_BY_PARENTS_ACL ->
                 new Write(
                         OperationCodec.readStamp(in),
                         in.readLong(),
                         in.readBoolean(),
                         OperationCodec.readOperations(in),
-                        WRITERS.read(in));
+                        WRITERS.read(in),
+                        kind == WRITE_BY_PARENTS_ACL);
             case WHEN ->
                 new When(
                         OperationCodec.readStamp(in),

@@ -60,6 +60,11 @@ record PlanSteps(TreePlan plan, ZnodeTree tree, WriteAuthorizer access, Zxid zxi
         return znode;
     }
 
+    /** Requires that the znode's own ACL lets the writer delete it. */
+    void requireDeletable(ZnodePath path) {
+        check(plan.checkDeletion(path.value(), existing(path)));
+    }
+
     void requireQuota(ZnodePath path, int count, int bytes) {
         check(plan.checkQuota(path.value(), count, bytes));
     }
@@ -148,7 +153,7 @@ record PlanSteps(TreePlan plan, ZnodeTree tree, WriteAuthorizer access, Zxid zxi
         return parent;
     }
 
-    /** Deletes a znode under the usual rules, and returns it. */
+    /** Deletes a znode if its directory allows that, and returns it. See also {@link #requireDeletable}. */
     Znode delete(ZnodePath directory, String name) {
         require(Acl.DELETE, directory);
         ZnodePath path = directory.child(name);

@@ -29,7 +29,7 @@ final class QueuePlan {
     /** The maximum number of delayed elements that one transaction makes ready. */
     private static final int PROMOTIONS_MAX = 100;
 
-    /** How many elements a claim passes because they are unreadable or their names are too long. */
+    /** How many elements a claim passes because their ACLs forbid it or their names are too long. */
     private static final int UNCLAIMABLE_MAX = 100;
 
     private final PlanSteps steps;
@@ -137,6 +137,7 @@ final class QueuePlan {
         if (claims.isEmpty() && !next.isEmpty()) {
             ZnodePath first = queue.ready().child(next.get(0));
             steps.require(Acl.READ, first);
+            steps.requireDeletable(first);
             throw steps.reject(
                     ErrorCode.BAD_ARGUMENTS, first, Objects.requireNonNull(ElementName.violation(first.name())));
         }
@@ -172,8 +173,12 @@ final class QueuePlan {
 
     private boolean isClaimable(QueueLayout queue, String name) {
         return ElementName.violation(name) == null
-                && (!steps.tree().hasAcls()
-                        || steps.plan().mayRead(steps.existing(queue.ready().child(name))));
+                && (!steps.tree().hasAcls() || mayConsume(queue.ready().child(name)));
+    }
+
+    private boolean mayConsume(ZnodePath element) {
+        Znode znode = steps.existing(element);
+        return steps.plan().mayRead(znode) && steps.plan().checkDeletion(element.value(), znode) == null;
     }
 
     private boolean hasRoomForClaim(QueueLayout queue) {
@@ -196,6 +201,7 @@ final class QueuePlan {
             ZnodePath ready = keepsPosition
                     ? queue.ready().child(name)
                     : numbered(queue.ready(), ElementName.prefix(ElementName.priority(name)));
+            // The element keeps its ACL and follows its own schedule, so a closed one must not stop this consumer.
             steps.move(queue.delayed(), due, ready);
             if (steps.get(queue.claims().child(ready.name())) == null
                     && count(queue.claims()) + candidates.size() < RecipeOperation.CLAIMS_MAX) {
@@ -219,6 +225,9 @@ final class QueuePlan {
         steps.plan().delete(claimPath, claim);
         Znode element = steps.get(queue.ready().child(finish.element()));
         if (element != null && element.czxid <= claim.czxid) { // otherwise the element was deleted manually
+            if (finish.outcome() != RecipeOperation.Disposition.RELEASE) {
+                steps.requireDeletable(queue.ready().child(finish.element()));
+            }
             switch (finish.outcome()) {
                 case DONE -> steps.delete(queue.ready(), finish.element());
                 case RETRY -> retry(queue, finish, claim);

@@ -54,7 +54,8 @@ final class SubtreeDeletion {
             }
             boolean sameParent = parentPath.equals(allowed);
             boolean checked = sameParent && !QuotaPaths.isLimits(path);
-            if (!checked && plan.checkAccess(delete, path, parentPath, parent.acl()) != null) {
+            if (!checked && plan.checkAccess(delete, path, parentPath, parent.acl()) != null
+                    || plan.checkDeletion(path, znode) != null) {
                 return null;
             }
             listed = sameParent ? listed : plan.mayRead(parent);

@@ -180,7 +180,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     @Override
     public Boolean onRecipe(ZnodeTree unused, RecipeOperation operation) {
         int before = parts.size();
-        inRecipe = !(operation instanceof RecipeOperation.Put);
+        inRecipe = true;
         add(RecipeGrowth.of(operation, tree));
         inRecipe = false;
         return parts.size() > before;

@@ -67,9 +67,12 @@ public final class TreePlan {
 
         @Override
         public @Nullable Refused onRecipe(TreePlan plan, RecipeOperation operation) {
-            return operation instanceof RecipeOperation.Put put
-                    ? put.resolved(plan.get(put.target()) != null).handledBy(this, plan)
-                    : plan.recipeAt(operation.path()).plan(operation);
+            if (!(operation instanceof RecipeOperation.Put put)) {
+                return plan.recipeAt(operation.path()).plan(operation);
+            }
+            Operation plain = put.resolved(plan.get(put.target()) != null);
+            return (plan.putsInherit && plain instanceof Operation.Create create ? create.inheriting() : plain)
+                    .handledBy(this, plan);
         }
     };
 
@@ -111,6 +114,8 @@ public final class TreePlan {
     /** Whether the znodes that recipe operations create inherit their parent's ACL. */
     private boolean inheritsAcls;
 
+    private boolean putsInherit;
+
     /** The path of the recipe operation that is being planned. */
     private ZnodePath recipePath = ZnodePath.ROOT;
 
@@ -122,6 +127,9 @@ public final class TreePlan {
 
     /** Checks the writer's permissions. By default everything is allowed. */
     private WriteAuthorizer access = WriteAuthorizer.UNRESTRICTED;
+
+    /** Checks the ACL of each znode that the writer deletes, whereas {@link #access} checks its parent's. */
+    private WriteAuthorizer deleter = WriteAuthorizer.UNRESTRICTED;
 
     private boolean queueProgress;
 
@@ -183,6 +191,18 @@ public final class TreePlan {
     /** Sets the authorizer that checks the writer's permissions for operations planned after this call. */
     public TreePlan withAuthorizer(WriteAuthorizer writer) {
         access = writer;
+        return this;
+    }
+
+    /** Lets the writer delete only its session's ephemeral znodes, and znodes whose own ACL allows it. */
+    public TreePlan protectingChildrenFrom(WriteAuthorizer writer) {
+        deleter = writer;
+        return this;
+    }
+
+    /** Makes the znodes that a put creates inherit their parent's ACL. */
+    public TreePlan withInheritingPuts(boolean enabled) {
+        putsInherit = enabled;
         return this;
     }
 
@@ -580,7 +600,8 @@ public final class TreePlan {
             return refused;
         }
         Znode znode = get(path);
-        refused = PreviousValue.check(delete, znode, access, zxid);
+        refused = znode == null ? null : checkDeletion(path, znode);
+        refused = refused == null ? PreviousValue.check(delete, znode, access, zxid) : refused;
         refused = refused == null ? checkVersion(path, znode, delete.version()) : refused;
         if (refused != null || znode == null) {
             return refused;
@@ -592,9 +613,7 @@ public final class TreePlan {
         }
         delete(delete.path(), znode);
         // Our older clients delete their directories themselves, and a recursive delete expects the parent to remain.
-        if (znode.isEphemeral()
-                && znode.ephemeralOwner().equals(session)
-                && LockNodeName.isCurators(delete.path().name())) {
+        if (isOwnEphemeral(znode) && LockNodeName.isCurators(delete.path().name())) {
             pruneAbove(delete.path());
         }
         results.add(new OperationResult.Deleted(PreviousValue.of(delete, znode)));
@@ -624,11 +643,13 @@ public final class TreePlan {
         subtrees = subtrees == null ? new SubtreeDeletion(tree, this, boundsDeletedData) : subtrees;
         OperationResult.SubtreeDeleted deleted = subtrees.delete(delete);
         if (deleted == null) {
+            String where = deleter == WriteAuthorizer.UNRESTRICTED
+                    ? "wherever something below " + path + " has children"
+                    : "on " + path + " and on every znode below it";
             return refused(
                     ErrorCode.NO_AUTH,
                     path,
-                    "this needs the permission DELETE wherever something below " + path
-                            + " has children, and an ACL there does not give it");
+                    "this needs the permission DELETE " + where + ", and an ACL there does not give it");
         }
         if (delete.whole() && deleted.more()) {
             return refused(
@@ -651,7 +672,7 @@ public final class TreePlan {
         }
         put(path.value(), null);
         put(parentPath, parent.withChildDeleted(zxid));
-        ephemeralsAdded -= znode.isEphemeral() && znode.ephemeralOwner().equals(session) ? 1 : 0;
+        ephemeralsAdded -= isOwnEphemeral(znode) ? 1 : 0;
         changes.add(new Change(
                 zxid, changes.size(), false, ChangeType.DELETED, path, null, null, znode.acl(), parent.acl(), null));
     }
@@ -727,6 +748,16 @@ public final class TreePlan {
             reason = new SystemPathAuthorizer(this, access).check(operation, path);
         }
         return reason == null ? null : refused(ErrorCode.NO_AUTH, path, reason);
+    }
+
+    /** Rejects the deletion of a znode whose own ACL forbids it. Closing the session would delete its ephemeral znodes anyway. */
+    @Nullable Refused checkDeletion(String path, Znode znode) {
+        String reason = znode.acl() == null || isOwnEphemeral(znode) ? null : deleter.checkDeletion(path, znode.acl());
+        return reason == null ? null : refused(ErrorCode.NO_AUTH, path, reason);
+    }
+
+    private boolean isOwnEphemeral(Znode znode) {
+        return znode.isEphemeral() && znode.ephemeralOwner().equals(session);
     }
 
     /** Whether the writer may read the znode's data and list its children. */

@@ -72,6 +72,11 @@ public final class WriteAuthorizer {
         return "this needs the permission " + needed + ", which the ACL there does not give";
     }
 
+    /** Returns the rejection message if a znode's own ACL forbids its deletion, or null. With ADMIN, the writer could grant itself DELETE. */
+    @Nullable String checkDeletion(String path, @Nullable List<Acl> acl) {
+        return isGranted(Acl.ADMIN, acl) ? null : checkPermission(Acl.DELETE, path, acl);
+    }
+
     /** Whether the ACL grants the permission, regardless of whether ACLs are enforced. */
     boolean isGranted(int permission, @Nullable List<Acl> acl) {
         return AccessRules.allow(acl, permission, writer);

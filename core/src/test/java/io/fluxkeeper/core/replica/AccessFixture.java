@@ -44,7 +44,7 @@ final class AccessFixture {
     /** A child of the parent that has no children. */
     ZnodePath znode = ZnodePath.ROOT;
 
-    /** A child of the parent with the same ACL as the znode; its own child denies everything. */
+    /** A child of the parent with the same ACL as the znode; its own child allows only its deletion. */
     ZnodePath branch = ZnodePath.ROOT;
 
     final SessionId session;
@@ -76,7 +76,7 @@ final class AccessFixture {
                 create(parent, ofParent),
                 create(znode, ofZnode),
                 create(branch, ofZnode),
-                create(branch.child("leaf"), List.of(new Acl(0, Identity.ANYONE))));
+                create(branch.child("leaf"), List.of(new Acl(Acl.DELETE, Identity.ANYONE))));
         peer.forgetEffects();
         return this;
     }

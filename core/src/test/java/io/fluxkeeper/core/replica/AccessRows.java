@@ -108,11 +108,11 @@ final class AccessRows {
 
     private void changes() {
         List<Integer> deletes = List.of(DELETE);
-        write("delete", deletes, NONE, s -> new ClientRequest.Delete(s.znode, -1, null));
+        write("delete", deletes, List.of(DELETE | ADMIN), s -> new ClientRequest.Delete(s.znode, -1, null));
         write(
                 "delete, with the previous value",
                 deletes,
-                READS,
+                List.of(DELETE | ADMIN, READ),
                 s -> new ClientRequest.Delete(s.znode, -1, true, null));
         write("delete a subtree", deletes, deletes, s -> new ClientRequest.DeleteSubtree(s.branch, true, null));
         write("set", NONE, List.of(WRITE), s -> new ClientRequest.SetData(s.znode, null, -1, null));

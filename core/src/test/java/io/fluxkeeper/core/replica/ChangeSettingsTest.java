@@ -37,8 +37,9 @@ class ChangeSettingsTest {
     private static final int PREVIOUS = SemanticsVersion.OLDEST_SERVED;
 
     private final StateHarness state = new StateHarness();
-    private final ReplicaHarness peer =
-            new ReplicaHarness(ReplicaHarness.at(PREVIOUS)).consensus(new Input.LinkUp(OTHER, LINK, PREVIOUS));
+    private final ReplicaHarness peer = new ReplicaHarness(
+                    ReplicaHarness.at(PREVIOUS).with(new TreeMap<>(Map.of("enforceAcls", 1L))))
+            .consensus(new Input.LinkUp(OTHER, LINK, PREVIOUS));
 
     @Test
     void settingChangeIsReplicatedAndAppliesFromTheNextTransaction() throws IOException {

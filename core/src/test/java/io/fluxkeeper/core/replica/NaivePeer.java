@@ -15,10 +15,13 @@ import io.fluxkeeper.core.tree.NaiveAccess;
 import io.fluxkeeper.core.tree.NaiveTree;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,9 @@ final class NaivePeer {
 
     /** The permissions that clients lacked while ACLs were not enforced, since the last check. */
     final List<String> lacked = new ArrayList<>();
+
+    /** Whether the current request comes from a ZooKeeper client. */
+    boolean fromZooKeeper;
 
     NaiveAccess access(List<Identity> who) {
         return new NaiveAccess(who, enforced, true);
@@ -62,13 +68,21 @@ final class NaivePeer {
         } else if (isClosed() && !who.contains(Identity.SUPER) && isReserved(operation, who)) {
             return ErrorCode.NO_AUTH;
         }
-        return access(who).isInvalid(operation.newAcl()) ? ErrorCode.INVALID_ACL : null;
+        boolean repairs = who.contains(Identity.SUPER)
+                && operation instanceof Operation.SetAcl
+                && tree.rows.containsKey(path)
+                && restricts(tree.get(path).acl);
+        boolean ignored = !enforced && !fromZooKeeper && !repairs && restricts(operation.newAcl());
+        return ignored || access(who).isInvalid(operation.newAcl()) ? ErrorCode.INVALID_ACL : null;
+    }
+
+    private boolean restricts(@Nullable List<Acl> acl) {
+        return Stream.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)
+                .anyMatch(permission -> !access(List.of()).isListed(acl, permission));
     }
 
     private boolean isClosed() {
-        NaiveAccess anybody = access(List.of());
-        return Stream.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)
-                .anyMatch(permission -> !anybody.may(tree.get("/").acl, permission));
+        return enforced && restricts(tree.get("/").acl);
     }
 
     /**
@@ -88,10 +102,8 @@ final class NaivePeer {
         if (!system || operation instanceof Operation.Check || failsAnyway) {
             return false;
         }
-        NaiveAccess anybody = new NaiveAccess(List.of(), true, true);
         boolean staysOpen = !(operation instanceof Operation.SetAcl)
-                && Stream.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)
-                        .allMatch(permission -> anybody.isListed(operation.newAcl(), permission))
+                && !restricts(operation.newAcl())
                 && (create == null || create.mode() == CreateMode.PERSISTENT && create.ttl() == null);
         if (!path.startsWith("/zookeeper/quota/") || !staysOpen) {
             return true;
@@ -115,7 +127,6 @@ final class NaivePeer {
     }
 
     ServerReply choose(ClientRequest.When request, SessionId session, List<Identity> who) {
-        writes(Stream.concat(request.then().stream(), request.otherwise().stream()), who);
         String hidden = tree.hidden(request.when(), access(who));
         if (hidden != null) {
             return Refused.at(applied, ErrorCode.NO_AUTH, hidden, "");
@@ -132,17 +143,9 @@ final class NaivePeer {
 
     /** Executes the write at {@link #applied}. */
     ServerReply write(List<Operation> operations, boolean multi, SessionId session, List<Identity> who) {
-        writes(operations.stream(), who);
         ServerReply reply = execute(operations, multi, session, who);
         lacks(tree.lacked);
         return reply;
-    }
-
-    private void writes(Stream<Operation> operations, List<Identity> who) {
-        operations
-                .filter(operation -> new NaiveAccess(who, true, true).isInvalid(operation.newAcl()))
-                .findFirst()
-                .ifPresent(operation -> lacked.add("an invalid ACL for " + operation.target()));
     }
 
     void lacks(@Nullable String what) {
@@ -214,6 +217,14 @@ final class NaivePeer {
     }
 
     private Operation stored(Operation operation, NaiveAccess writer) {
+        if (operation instanceof Operation.Create create && List.of(Acl.OPEN).equals(create.acl())) {
+            return new Operation.Create(
+                    create.path(), create.data(), create.mode(), null, create.ttl(), create.options());
+        } else if (operation instanceof Operation.Create create && create.acl() == null && !fromZooKeeper) {
+            Set<CreateOption> options = EnumSet.of(CreateOption.INHERIT_ACL);
+            options.addAll(create.options() == null ? Set.of() : create.options());
+            return new Operation.Create(create.path(), create.data(), create.mode(), null, create.ttl(), options);
+        }
         return operation.newAcl() == null ? operation : operation.withAcl(writer.stored(operation.newAcl()));
     }
 

@@ -206,6 +206,7 @@ final class RandomSequence {
     // ---- writes
 
     private void write(Client client) {
+        model.fromZooKeeper = client.inLine;
         boolean stamped = client.inLine || random.nextInt(5) > 0;
         if (!client.inLine && random.nextInt(8) == 0) {
             choose(client, stamped);

@@ -108,7 +108,7 @@ public final class ReplicaHarness {
         this(settings, bounds, PeerAccess.DEFAULT);
     }
 
-    private ReplicaHarness(EnsembleSettings settings, ReplicaConfig.Bounds bounds, PeerAccess access) {
+    ReplicaHarness(EnsembleSettings settings, ReplicaConfig.Bounds bounds, PeerAccess access) {
         this(settings, bounds, access, Map.of());
     }
 
@@ -122,7 +122,8 @@ public final class ReplicaHarness {
         return EnsembleSettings.DEFAULT.with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, semanticsVersion)));
     }
 
-    private static EnsembleSettings newest() {
+    /** The newest semantics version, with ACLs enforced. */
+    public static EnsembleSettings newest() {
         return EnsembleSettings.DEFAULT.with(
                 new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known(), "enforceAcls", 1L)));
     }

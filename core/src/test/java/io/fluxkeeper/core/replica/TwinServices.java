@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * descendants. The client sends the same requests to both and must get the same replies.
  *
  * <p>As in ZooKeeper, a client may learn some facts about such znodes, so these are kept equal: whether a given path
- * exists; a znode's version and emptiness, by deleting it; its stat, by setting its data or ACL; the sequence counter,
+ * exists; a znode's version and emptiness, by deleting it; whether a subtree
+ * may be deleted, by trying; its stat, by setting its data or ACL; the sequence counter,
  * by creating a sequential znode; and whether a quota is exhausted. A client that may set a quota on a path may also
  * see its usage. Stream positions count all changes.
  */
@@ -206,7 +207,7 @@ final class TwinServices {
                             ZnodePath.of(path), closedList(rights(tree.get(path).acl())), -1);
         }
         return tree.get(secret.value()) == null
-                ? new Operation.Create(secret.value(), null, null, random.nextBoolean() ? null : closedList())
+                ? new Operation.Create(secret.value(), null, null, random.nextBoolean() ? null : closedList(Acl.DELETE))
                 : new Operation.Delete(secret, -1);
     }
 

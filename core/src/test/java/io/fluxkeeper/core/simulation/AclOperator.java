@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -143,7 +144,10 @@ final class AclOperator {
     private List<Operation> tries() {
         ZnodePath path = ZnodePath.of("/s" + random.nextInt(ZNODES));
         Operation set = new Operation.SetData(path, new byte[] {(byte) ++values}, random.nextInt(5) - 1);
-        return switch (random.nextInt(5)) {
+        return switch (random.nextInt(8)) {
+            case 5 -> List.of(new Operation.Delete(path, -1));
+            case 6 -> List.of(new RecipeOperation.Put(path.child("x"), new byte[] {(byte) ++values}));
+            case 7 -> List.of(new Operation.Create(path.child("x").value(), null, CreateMode.PERSISTENT, null));
             case 0 -> List.of(set);
             case 1 -> List.of(new Operation.Check(ZnodePath.ROOT, -1), set);
             case 2 -> List.of(new Operation.Delete(path.child("x"), -1));
@@ -179,7 +183,8 @@ final class AclOperator {
         }
         if (asked.request instanceof ClientRequest.ReadRequest read) {
             shown(asked, read, reply);
-        } else {
+        } else if (refused == null || !simulation.model().lastRaise().isAfter(reply.zxid())) {
+            // A peer that has not yet applied the raise refuses some writes without logging them.
             changed = Zxid.max(changed, reply.zxid());
             if (reply instanceof ServerReply.MultiDone done
                     && done.results().get(0) instanceof OperationResult.Created created
@@ -190,7 +195,22 @@ final class AclOperator {
             if (executed == null || executed.refusal() != refused) {
                 throw new Violation("permissions", "%s was answered %s, and the model says %s", asked, reply, executed);
             }
+            requireInherited(asked, reply);
         }
+    }
+
+    /** The model executes the log, so it cannot see whether a peer has logged a create as one that inherits. */
+    private void requireInherited(Asked asked, ServerReply reply) {
+        if (reply instanceof ServerReply.MultiDone done
+                && done.results().get(0) instanceof OperationResult.Created created
+                && isRestricted(Objects.requireNonNull(created.path().parent()), reply.zxid())
+                && !isRestricted(created.path(), reply.zxid())) {
+            throw new Violation("permissions", "%s has created an open znode below a closed one", asked);
+        }
+    }
+
+    private boolean isRestricted(ZnodePath path, Zxid at) {
+        return Objects.requireNonNull(simulation.model().node(path.value(), at)).acl() != null;
     }
 
     private void shown(Asked asked, ClientRequest.ReadRequest read, ServerReply reply) {

@@ -156,7 +156,7 @@ final class UpgradeOperator {
         }
         askedAtTick = simulation.tick();
         Asked asked = new Asked(this, ++lastAsked, new ClientRequest.ChangeSettings(raised ? changes() : raise()));
-        List<Identity> identities = simulation.has(Scenario.ACLS) ? List.of(Identity.SUPER) : List.of();
+        List<Identity> identities = List.of(Identity.SUPER);
         able.get(random.nextInt(able.size()))
                 .take(new ReplicaInput.Requested(0, asked, asked.request, new byte[0], identities));
     }
@@ -164,9 +164,7 @@ final class UpgradeOperator {
     private Map<String, Long> raise() {
         Map<String, Long> raise = new TreeMap<>(
                 Map.of(SemanticsVersion.SETTING, (long) NEWEST, "containerCheckMillis", CONTAINER_CHECK_MILLIS));
-        if (simulation.has(Scenario.ACLS)) {
-            raise.put("enforceAcls", 1L);
-        }
+        raise.put("enforceAcls", simulation.has(Scenario.ACLS) ? 1L : 0L);
         if (simulation.has(Scenario.DAMAGE_WITHOUT_QUORUM)) {
             raise.put(SettingDefinition.UNDO_BYTES_MAX, UNDO_BYTES_MAX);
         }

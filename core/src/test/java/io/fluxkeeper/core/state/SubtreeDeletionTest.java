@@ -150,7 +150,7 @@ class SubtreeDeletionTest {
     }
 
     @Test
-    void needsDeleteOnEachParentAndTheRefusalNamesOnlyTheTop() {
+    void needsDeleteOnEachZnodeAndTheRefusalNamesOnlyTheTop() {
         create(null, "/a", "/a/open", "/a/open/x");
         create(ANNAS, "/a/secret"); // this makes its child's parent inaccessible
         harness.apply(
@@ -167,7 +167,8 @@ class SubtreeDeletionTest {
         assertThat(harness.apply(new Transaction.Write(null, 0, false, List.of(delete("/a", true)), List.of(ANNA)))
                         .reply())
                 .isEqualTo(new ServerReply.SubtreeDeleted(harness.zxid, 5, false));
-        assertThat(harness.write(delete("/closed", true))).isInstanceOf(ServerReply.SubtreeDeleted.class);
+        assertThat(((ServerReply.Refused) harness.write(delete("/closed", true))).code())
+                .isEqualTo(ErrorCode.NO_AUTH);
     }
 
     /** The same rule as for deleting a quota directly; otherwise a limited client could remove its own quota. */

@@ -94,8 +94,7 @@ public record NaiveAccess(List<Identity> who, boolean enforced, boolean configCl
 
     /** Whether a new ACL is invalid; covers only the ACLs that a test's {@code lists} generates. */
     public boolean isInvalid(@Nullable List<Acl> written) {
-        return enforced
-                && written != null
+        return written != null
                 && (written.isEmpty()
                         || written.stream()
                                 .anyMatch(line -> line.identity().scheme().equals("auth") && proved().isEmpty()

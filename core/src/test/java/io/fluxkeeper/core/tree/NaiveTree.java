@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,12 @@ public final class NaiveTree {
 
     /** Whether the znodes of recipe operations inherit ACLs, as they do from semantics version 8 on. */
     public boolean inheritsAcls = true;
+
+    /** Whether the znodes of a put inherit ACLs, as they do from semantics version 10 on. */
+    public boolean putsInherit = true;
+
+    /** Whether a znode's own ACL must allow its deletion, as it must from semantics version 10 on. */
+    public boolean protectsChildren = true;
 
     /** The rows before the current transaction. */
     TreeMap<String, Row> rowsBefore = new TreeMap<>();
@@ -326,16 +333,21 @@ public final class NaiveTree {
         if (operation instanceof Operation.Create create) {
             return create(create, place, zxid, timeMillis, session, max);
         } else if (operation instanceof RecipeOperation.Put put) {
-            return execute(put.resolved(rows.containsKey(put.target())), place, zxid, timeMillis, session, max);
+            Operation plain = put.resolved(rows.containsKey(put.target()));
+            if (putsInherit && plain instanceof Operation.Create create) {
+                Set<CreateOption> options = Set.of(CreateOption.PARENTS, CreateOption.INHERIT_ACL);
+                plain = new Operation.Create(create.path(), create.data(), create.mode(), null, null, options);
+            }
+            return execute(plain, place, zxid, timeMillis, session, max);
         } else if (operation instanceof RecipeOperation recipe) {
             recipePath = recipe.path();
             return new NaiveRecipes(this, new Zxid(zxid), timeMillis, session, max).execute(recipe);
         }
         String path = operation.target();
         if (operation instanceof Operation.Delete delete) {
-            return delete(delete, zxid);
+            return delete(delete, zxid, session);
         } else if (operation instanceof Operation.DeleteSubtree subtree) {
-            return deleteSubtree(subtree, zxid);
+            return deleteSubtree(subtree, zxid, session);
         }
         Row row = rows.get(path);
         if (row == null) {
@@ -377,7 +389,7 @@ public final class NaiveTree {
         return null;
     }
 
-    private @Nullable Refusal delete(Operation.Delete delete, long zxid) {
+    private @Nullable Refusal delete(Operation.Delete delete, long zxid, long session) {
         String path = delete.path().value();
         if (List.of("/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config").contains(path)) {
             return refused(ErrorCode.BAD_ARGUMENTS, path);
@@ -391,6 +403,9 @@ public final class NaiveTree {
         Row row = rows.get(path);
         if (row == null) {
             return refused(ErrorCode.NO_NODE, path);
+        }
+        if (isProtected(path, session)) {
+            return refused(ErrorCode.NO_AUTH, path);
         }
         Refusal ofPrevious = whyNotReturned(delete, row);
         if (ofPrevious != null) {
@@ -417,7 +432,7 @@ public final class NaiveTree {
         return operation.returnsPrevious() && length(row.data) > 511 ? refused(ErrorCode.REPLY_TOO_LARGE, path) : null;
     }
 
-    private @Nullable Refusal deleteSubtree(Operation.DeleteSubtree delete, long zxid) {
+    private @Nullable Refusal deleteSubtree(Operation.DeleteSubtree delete, long zxid, long session) {
         String top = delete.path().value();
         if (List.of("/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config").contains(top)) {
             return refused(ErrorCode.BAD_ARGUMENTS, top);
@@ -433,7 +448,7 @@ public final class NaiveTree {
             boolean listed = path.startsWith(top + "/") && access.may(get(parentOf(path)).acl, Acl.READ);
             known += listed || path.equals(top) ? 1 : 0;
         }
-        if (!removeAll(delete, top, zxid)) {
+        if (!removeAll(delete, top, zxid, session)) {
             return refused(ErrorCode.NO_AUTH, top);
         }
         results.add(new OperationResult.SubtreeDeleted(known, false));
@@ -445,18 +460,25 @@ public final class NaiveTree {
      *
      * @return whether the writer may delete all these znodes
      */
-    private boolean removeAll(Operation.DeleteSubtree delete, String top, long zxid) {
+    private boolean removeAll(Operation.DeleteSubtree delete, String top, long zxid, long session) {
         List<String> names = children(top);
         for (int i = names.size() - 1; i >= 0; i--) {
-            if (!removeAll(delete, top + "/" + names.get(i), zxid)) {
+            if (!removeAll(delete, top + "/" + names.get(i), zxid, session)) {
                 return false;
             }
         }
-        boolean allowed = !isDenied(delete, parentOf(top));
+        boolean allowed = !isDenied(delete, parentOf(top)) && !isProtected(top, session);
         if (allowed) {
             remove(top, zxid);
         }
         return allowed;
+    }
+
+    /** Whether the znode's own ACL keeps the writer from deleting it. */
+    private boolean isProtected(String path, long session) {
+        Row row = get(path);
+        boolean own = session != 0 && row.owner == session;
+        return protectsChildren && !own && !access.isListed(row.acl, Acl.ADMIN) && isDenied(Acl.DELETE, path);
     }
 
     /** @param asked the znode whose ACL applies */

@@ -141,6 +141,7 @@ class ZnodeTreeModelTest {
     private void execute(List<Operation> operations, Zxid zxid, long timeMillis, SessionId session) {
         TreePlan plan = tree.plan(zxid, timeMillis, session, EPHEMERALS_MAX)
                 .inheritingAcls(true)
+                .withInheritingPuts(true)
                 .withQueueProgress(true);
         Refused refused = plan.execute(operations, operations.size() > 1);
         ErrorCode expected = model.execute(operations, zxid, timeMillis, session, EPHEMERALS_MAX);

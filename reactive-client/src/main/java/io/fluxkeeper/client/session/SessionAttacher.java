@@ -224,7 +224,8 @@ final class SessionAttacher {
     /** Notes a revocation at once, because a busy peer may take longer to reject the credential than the client waits. */
     void onClosedBy(String reason) {
         if (reason.contains(REVOKED)) {
-            Throwable revoked = new RefusedException(ServerReply.Refused.of(Zxid.ZERO, ErrorCode.NO_AUTH, REVOKED));
+            Throwable revoked = new RefusedException(
+                    ServerReply.Refused.of(Zxid.ZERO, ErrorCode.NO_AUTH, reason.substring(reason.indexOf(REVOKED))));
             roundRefusal = revoked;
             publishRefusal(revoked);
         }

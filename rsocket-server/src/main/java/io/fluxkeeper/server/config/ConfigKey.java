@@ -91,7 +91,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
                     + " or keep to advertise only if the ensemble already does",
             Advertised::parse);
 
-    /** Whether the ZooKeeper port hides what ZooKeeper would reveal: names below unreadable znodes, and the list of clients. */
+    /** Whether the ZooKeeper port is stricter than ZooKeeper about names below unreadable znodes, the list of clients, and deleting closed znodes. */
     public static final ConfigKey<Boolean> ZOOKEEPER_STRICT_ACCESS =
             key("zookeeper.strictAccess", "true", "true or false", ConfigValues::parseBoolean);
     /**

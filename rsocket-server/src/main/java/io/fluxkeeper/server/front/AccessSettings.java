@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param plain whether users may authenticate from other machines over unencrypted connections
  * @param required a client must authenticate with one of these schemes before any request; empty to allow anonymous
  *     clients
- * @param strict false to reveal to ZooKeeper clients all that ZooKeeper reveals
+ * @param strict false to let ZooKeeper clients see and delete all that ZooKeeper lets them
  * @param readOnlyMode whether clients may ask for stale reads while this peer has no quorum
  * @param secret the file with the ensemble's secret; null if there is none
  * @param insecure the ports that need not be encrypted and authenticated

@@ -92,7 +92,7 @@ public final class Authenticator {
     }
 
     /**
-     * Arranges for a connection to be closed when its user or token is removed. Needed only for connections that are
+     * Arranges for a connection to be closed when its credential is revoked. Needed only for connections that are
      * not registered with the {@link FrontPort}. Call this before the connection authenticates, so that no removal is
      * missed.
      *
@@ -208,7 +208,7 @@ public final class Authenticator {
                     LOG.warn("the account of user {} cannot be read: {}", user, unreadable.getMessage());
                 }
             }
-            Credential byPassword = new Credential(user, created, null, reply.zxid());
+            Credential byPassword = new Credential(user, created, account.passwordHash(), reply.zxid());
             Token pinned = Token.tryParse(user + ":" + secret);
             String token = account.tokenHash(pinned == null ? secret : pinned.value());
             if (token != null) {

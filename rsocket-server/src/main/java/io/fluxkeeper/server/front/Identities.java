@@ -121,7 +121,7 @@ public final class Identities {
         return added;
     }
 
-    /** Whether a user or token that the client authenticated with has since been removed. */
+    /** Whether a credential that the client authenticated with has since been revoked. */
     boolean isRevoked(RevocationWatcher accounts) {
         return credentials.stream().anyMatch(accounts::isRevoked);
     }

@@ -15,8 +15,6 @@ import io.fluxkeeper.server.loop.Mailbox;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the ensemble's accounts, and closes connections whose user or token is removed. The watch starts when the
+ * Watches the ensemble's accounts, and closes connections whose user or token is removed, or whose password is changed. The watch starts when the
  * first user authenticates on this peer.
  */
 final class RevocationWatcher implements FrontStream {
@@ -37,11 +35,9 @@ final class RevocationWatcher implements FrontStream {
     /** How long to wait before subscribing again after the subscription has ended. */
     private static final long RETRY_MILLIS = 500;
 
-    private record CachedAccount(Zxid created, Account account) {
+    private record CachedAccount(Zxid created, Set<String> hashes) {
         boolean has(Credential credential) {
-            String token = credential.token();
-            return created.equals(credential.created())
-                    && (token == null || account.tokens().containsValue(token));
+            return created.equals(credential.created()) && hashes.contains(credential.hash());
         }
     }
 
@@ -86,7 +82,7 @@ final class RevocationWatcher implements FrontStream {
         return Stream.concat(port.open().stream(), registered.stream());
     }
 
-    /** Whether the credential's user or token has been removed since it was verified. */
+    /** Whether the credential's user, token or password has been removed or replaced since it was verified. */
     boolean isRevoked(Credential credential) {
         Zxid at = currentAsOf;
         if (at == null || credential.verifiedAt().isAfter(at)) {
@@ -138,24 +134,22 @@ final class RevocationWatcher implements FrontStream {
         if (stat == null || path.equals(USERS)) {
             return false;
         }
-        Account account;
+        Set<String> hashes;
         try {
-            account = Account.of(data);
+            hashes = Account.of(data).hashes();
         } catch (IllegalArgumentException unreadable) {
             LOG.warn("{} is not a valid account: {}", path, unreadable.getMessage());
-            account = new Account(null, new TreeMap<>());
+            hashes = Set.of();
         }
-        CachedAccount before = byName.put(path.name(), new CachedAccount(stat.czxid(), account));
-        SortedMap<String, String> tokens = account.tokens();
-        return before != null
-                && (!before.created().equals(stat.czxid())
-                        || !tokens.values()
-                                .containsAll(before.account().tokens().values()));
+        CachedAccount before = byName.put(path.name(), new CachedAccount(stat.czxid(), hashes));
+        return before != null && (!before.created().equals(stat.czxid()) || !hashes.containsAll(before.hashes()));
     }
 
     private void closeIfRevoked(FrontConnection connection) {
         if (connection.identities().isRevoked(this)) {
-            connection.close("the user or token that this client authenticated with has been removed");
+            // Clients recognize a revocation by the text up to the comma.
+            connection.close(
+                    "the user or token that this client authenticated with has been removed, or the password has changed");
         }
     }
 

@@ -259,8 +259,8 @@ class AccessControlTest {
 
     @Test
     void unenforcedAclViolationsAreCounted() throws Exception {
-        peer.operator().admin().changeSettings(Map.of("enforceAcls", 0L)).block(SOON);
         client("anna:secret").raw().create(CreateSpec.of("/mine").acl(MINE)).block(SOON);
+        peer.operator().admin().changeSettings(Map.of("enforceAcls", 0L)).block(SOON);
         FluxkeeperClient other = client("bert:secret");
         double before = wouldRefuse();
         other.raw().get("/mine").block(SOON);

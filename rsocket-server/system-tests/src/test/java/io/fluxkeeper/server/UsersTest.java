@@ -12,6 +12,7 @@ import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.UserAccounts.User;
@@ -27,9 +28,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
@@ -127,14 +130,50 @@ class UsersTest {
     }
 
     @Test
-    void newPasswordTakesEffectImmediatelyAndChangesNoAcl() {
+    void aNewPasswordEndsOnlyTheConnectionsOfTheOldOne() throws Exception {
         operator.admin().users().add("anna", "secret").block(SOON);
-        FluxkeeperClient before = peer.client("user", "anna:secret");
-        before.raw().create(CreateSpec.of("/mine").acl(ANNAS)).block(SOON);
+        String token = operator.admin().users().addToken("anna", "backup").block(SOON);
+        FluxkeeperClient leaked = peer.client("user", "anna:secret");
+        leaked.raw().create(CreateSpec.of("/mine").acl(ANNAS)).block(SOON);
+        BlockingQueue<WatchedEvent> ended = new LinkedTransferQueue<>();
+        BlockingQueue<WatchedEvent> goesOn = new LinkedTransferQueue<>();
+        ZooKeeper byPassword = peer.zooKeeper(ended::add);
+        byPassword.addAuthInfo("user", "anna:secret".getBytes(StandardCharsets.UTF_8));
+        byPassword.getData("/mine", false, null);
+        ZooKeeper byToken = peer.zooKeeper(goesOn::add);
+        byToken.addAuthInfo("user", ("anna:" + token).getBytes(StandardCharsets.UTF_8));
+        byToken.getData("/mine", false, null);
+
         operator.admin().users().setPassword("anna", "other").block(SOON);
+
+        leaked.sessionStates().ofType(SessionState.Suspended.class).next().block(SOON);
+        await().atMost(SOON)
+                .untilAsserted(
+                        () -> assertThat(leaked.connectionRefusal().orElse("")).contains("NO_AUTH", "password"));
+        awaitState(ended, Watcher.Event.KeeperState.AuthFailed);
         assertDenied(() -> peer.client("user", "anna:secret"));
         peer.client("user", "anna:other").raw().get("/mine").block(SOON);
-        before.raw().get("/mine").block(SOON);
+        byToken.getData("/mine", false, null);
+        SinglePeerEnsemble.awaitEvents(byToken);
+        assertThat(goesOn).extracting(WatchedEvent::getState).containsOnly(Watcher.Event.KeeperState.SyncConnected);
+    }
+
+    @Test
+    void aClientThatSuppliesTheNewPasswordKeepsItsSession() {
+        operator.admin().users().add("anna", "secret").block(SOON);
+        AtomicReference<String> credential = new AtomicReference<>("anna:secret");
+        FluxkeeperClient anna = peer.client(options -> options.authenticate("user", credential::get));
+        anna.raw().create("/held", null, CreateMode.EPHEMERAL).block(SOON);
+        CompletableFuture<?> suspended =
+                anna.sessionStates().ofType(SessionState.Suspended.class).next().toFuture();
+
+        credential.set("anna:other");
+        operator.admin().users().setPassword("anna", "other").block(SOON);
+
+        assertThat(suspended).succeedsWithin(SOON);
+        await().atMost(SOON)
+                .ignoreExceptionsInstanceOf(RefusedException.class)
+                .until(() -> anna.at("/held").exists().block(SOON));
     }
 
     @Test

@@ -5,7 +5,9 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Validates create options and encodes them as one byte. */
@@ -22,6 +24,10 @@ final class CreateOptions {
     private static final int INHERIT_ACL = 8;
     private static final int CREATORS_ACL = 16;
     private static final int ALL = PARENTS | OR_GET | LONG_SEQUENCE | INHERIT_ACL | CREATORS_ACL;
+
+    /** Every combination by its byte, so that a create allocates no set. */
+    private static final List<Set<CreateOption>> SETS =
+            IntStream.rangeClosed(0, ALL).mapToObj(CreateOptions::decode).toList();
 
     private CreateOptions() {}
 
@@ -44,7 +50,15 @@ final class CreateOptions {
         if (options.contains(CreateOption.LONG_SEQUENCE) && !mode.isSequential()) {
             throw new IllegalArgumentException("the option LONG_SEQUENCE requires a sequential mode, not " + mode);
         }
-        return Collections.unmodifiableSet(EnumSet.copyOf(options));
+        return SETS.get(toByte(options));
+    }
+
+    static Set<CreateOption> inheriting(@Nullable Set<CreateOption> options) {
+        return SETS.get(toByte(options) | INHERIT_ACL);
+    }
+
+    static Set<CreateOption> notInheriting(@Nullable Set<CreateOption> options) {
+        return SETS.get(toByte(options) & ~(INHERIT_ACL | CREATORS_ACL));
     }
 
     static int toByte(@Nullable Set<CreateOption> options) {
@@ -62,6 +76,10 @@ final class CreateOptions {
         if (options > ALL) {
             throw new UnknownFormatException("unknown option flags " + options + " in a create operation");
         }
+        return SETS.get(options);
+    }
+
+    private static Set<CreateOption> decode(int options) {
         Set<CreateOption> set = EnumSet.noneOf(CreateOption.class);
         if ((options & PARENTS) != 0) {
             set.add(CreateOption.PARENTS);
@@ -78,6 +96,6 @@ final class CreateOptions {
         if ((options & CREATORS_ACL) != 0) {
             set.add(CreateOption.CREATORS_ACL);
         }
-        return set;
+        return Collections.unmodifiableSet(set);
     }
 }

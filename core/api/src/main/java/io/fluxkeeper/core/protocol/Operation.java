@@ -64,8 +64,7 @@ public sealed interface Operation
     int permission();
 
     /**
-     * The ACL that the operation sets. Null means either that the operation sets no ACL, or that it makes the znode
-     * open to all.
+     * The ACL that the operation names; null if it names none.
      */
     default @Nullable List<Acl> newAcl() {
         return null;
@@ -121,7 +120,8 @@ public sealed interface Operation
      * @param path the path; a sequential mode appends ten digits, and the path may then end with {@code /}
      * @param data the initial data. Null and an empty array are distinct values. The array must not be modified
      *     afterwards
-     * @param acl null means open to all
+     * @param acl null to {@linkplain CreateOption#INHERIT_ACL inherit} the parent's, {@link Acl#OPEN} for an open znode. In the log,
+     *     null means open unless an option says otherwise
      * @param ttl the time to live in milliseconds, or null for none. The znode is deleted once it has no children and
      *     its data has not changed for this long
      * @param options null for none
@@ -189,6 +189,16 @@ public sealed interface Operation
         @Override
         public Operation withAcl(List<Acl> other) {
             return new Create(path, data, mode, other, ttl, options);
+        }
+
+        /** Returns a copy with the option {@link CreateOption#INHERIT_ACL}. */
+        public Create inheriting() {
+            return new Create(path, data, mode, acl, ttl, CreateOptions.inheriting(options));
+        }
+
+        /** Returns the form in which the create of an open znode is logged: without an ACL, and without the options that inherit one. */
+        public Create open() {
+            return new Create(path, data, mode, null, ttl, CreateOptions.notInheriting(options));
         }
 
         public boolean has(CreateOption option) {

@@ -43,7 +43,7 @@ final class RestoredAcl {
         return Set.copyOf(explicit(acl)).equals(Set.copyOf(explicit(other)));
     }
 
-    /** The inverse of {@link #explicit}. */
+    /** The inverse of {@link #explicit}, for a change of the ACL. A create must name the open ACL, or it would inherit. */
     static @Nullable List<Acl> forRequest(List<Acl> acl) {
         return acl.equals(OPEN) ? null : acl;
     }
@@ -57,11 +57,12 @@ final class RestoredAcl {
             return creation;
         }
         Operation.Create create = (Operation.Create) creation.get(0);
-        List<Acl> wider = new ArrayList<>(explicit(create.acl()));
+        List<Acl> acl = explicit(create.acl());
+        List<Acl> wider = new ArrayList<>(acl);
         wider.add(new Acl(Acl.ADMIN, Identity.ANYONE));
         List<Operation> operations = new ArrayList<>(creation);
         operations.set(0, new Operation.Create(create.path(), create.data(), create.mode(), wider, create.ttl()));
-        operations.add(new Operation.SetAcl(counter.path(), create.acl(), Operation.ANY_VERSION));
+        operations.add(new Operation.SetAcl(counter.path(), forRequest(acl), Operation.ANY_VERSION));
         return operations;
     }
 

@@ -209,7 +209,7 @@ final class ZnodeRestorer {
         List<Acl> acl = requireWritable(node.entry, aclFor(node.entry, then));
         CreateMode mode = then.container() ? CreateMode.CONTAINER : CreateMode.PERSISTENT;
         List<Operation> operations = new ArrayList<>();
-        operations.add(new Operation.Create(path.value(), null, mode, RestoredAcl.forRequest(acl), then.ttlMillis()));
+        operations.add(new Operation.Create(path.value(), null, mode, acl, then.ttlMillis()));
         raiseVersions(node.entry, then, operations);
         raiseCounter(node, then, 0, operations);
         writes.add(

@@ -5,6 +5,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,20 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
     public @Nullable String tokenHash(String token) {
         String hash = hashOf(token);
         return tokens.containsValue(hash) ? hash : null;
+    }
+
+    /** Returns the stored hash of the password; empty if there is none. Each change gives another, because the salt is new. */
+    public String passwordHash() {
+        return password == null ? "" : Base64.getEncoder().encodeToString(password.hash());
+    }
+
+    /** Returns the stored hashes of the tokens and the password. A credential is valid for as long as its hash is among them. */
+    public Set<String> hashes() {
+        Set<String> hashes = new HashSet<>(tokens.values());
+        if (password != null) {
+            hashes.add(passwordHash());
+        }
+        return hashes;
     }
 
     public byte[] toBytes() {

@@ -23,7 +23,7 @@ public final class Acls {
      */
     public static @Nullable String validate(List<Acl> acl, List<Identity> identities) {
         if (acl.isEmpty()) {
-            return "an ACL must have at least one entry; omit the ACL to allow all access";
+            return "an ACL must have at least one entry; world:anyone:cdrwa allows all access";
         }
         for (Acl entry : acl) {
             String error = validate(entry.identity(), identities);

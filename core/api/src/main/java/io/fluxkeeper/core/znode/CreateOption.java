@@ -2,7 +2,7 @@ package io.fluxkeeper.core.znode;
 
 /** Options for creating a znode. */
 public enum CreateOption {
-    /** Also creates missing ancestors, as persistent znodes with no data and the same ACL. */
+    /** Also creates missing ancestors, as persistent znodes with no data. They get the same ACL, or inherit theirs if none is given. */
     PARENTS,
 
     /** If the znode already exists and the client may read it, returns it unchanged instead of failing. */
@@ -15,7 +15,7 @@ public enum CreateOption {
     LONG_SEQUENCE,
 
     /**
-     * Unless an ACL is given, copies the parent's ACL. An entry that may create and delete children also gets WRITE, since it
+     * The default unless an ACL is given: copies the parent's ACL. An entry that may create and delete children also gets WRITE, since it
      * could replace the znode anyway. For an ephemeral znode, CREATE is enough, so that its owner can update it.
      */
     INHERIT_ACL,

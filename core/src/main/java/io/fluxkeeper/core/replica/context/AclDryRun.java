@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Dry run for ACLs. While ACLs are not enforced, reports the requests that enforcement would deny and the znodes that
@@ -100,13 +99,6 @@ public final class AclDryRun {
     /** Reports that a client was shown a znode, or a change to it, without having READ permission. */
     public void reportExposed(String path, List<Identity> identities) {
         reportDenied("READ on " + path, identities);
-    }
-
-    /** Reports a write that passed validation only because ACLs are not enforced. */
-    public void reportInvalidAcl(@Nullable String path, List<Identity> identities) {
-        if (path != null) {
-            reportDenied("an invalid ACL for " + path, identities);
-        }
     }
 
     /** Reports that a request succeeded although its client lacked the permission. */

@@ -5,7 +5,8 @@ package io.fluxkeeper.core.replica.contract;
  *
  * @param restricted whether the configuration names operators or requires authentication
  * @param peerPortExposed whether other machines can reach the peer port without a certificate
- * @param strict whether ZooKeeper clients are denied the list of clients, and events and counts from below unreadable znodes
+ * @param strict whether ZooKeeper clients are denied the list of clients, events and counts from below unreadable znodes,
+ *     and the deletion of znodes that are closed to them
  * @param readOnlyMode whether clients may ask for stale reads while this peer has no quorum
  */
 public record PeerAccess(boolean restricted, boolean peerPortExposed, boolean strict, boolean readOnlyMode) {

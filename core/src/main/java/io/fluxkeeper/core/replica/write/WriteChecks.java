@@ -8,6 +8,8 @@ import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.context.OperatorPolicy.Action;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.Identity;
@@ -17,26 +19,40 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates a write before it is logged. Also expands the {@code auth} scheme in ACLs,
- * since only the client's own peer knows the client's identities.
+ * Validates a write before it is logged. Also resolves its ACLs, since only the client's own peer knows the client's identities and
+ * protocol.
  */
 final class WriteChecks {
     /** Why a write is rejected. */
     record WriteRejection(ErrorCode code, String path, String message) {}
+
+    private static final List<Acl> OPEN = List.of(Acl.OPEN);
+
+    private static final String NOT_ENFORCED = "this ensemble does not enforce ACLs, so this one would protect nothing;"
+            + " run `fluxkeeper settings enforceAcls=1` as an operator first";
 
     private final StateMachine state;
     private final OperatorPolicy operators;
     private final AddressCheck addresses;
     private final List<Identity> identities;
 
-    private @Nullable String invalidOnceEnforced;
+    private final boolean zooKeeperClient;
 
-    /** @param identities the writer's authenticated identities */
-    WriteChecks(StateMachine state, OperatorPolicy operators, AddressCheck addresses, List<Identity> identities) {
+    /**
+     * @param identities the writer's authenticated identities
+     * @param zooKeeperClient whether the writer uses ZooKeeper's protocol, in which a create without an ACL has named the open one
+     */
+    WriteChecks(
+            StateMachine state,
+            OperatorPolicy operators,
+            AddressCheck addresses,
+            List<Identity> identities,
+            boolean zooKeeperClient) {
         this.state = state;
         this.operators = operators;
         this.addresses = addresses;
         this.identities = identities;
+        this.zooKeeperClient = zooKeeperClient;
     }
 
     /** Returns why the write is rejected; null if it is valid. An invalid branch is rejected even if it would not run. */
@@ -113,11 +129,12 @@ final class WriteChecks {
 
     private @Nullable String validateAcl(Operation operation, List<Acl> acl) {
         String violation = Acls.validate(acl, identities);
-        if (violation != null && state.enforcesAcls()) {
+        if (violation != null) {
             return violation;
         }
-        if (violation != null && invalidOnceEnforced == null) {
-            invalidOnceEnforced = operation.target();
+        // ZooKeeper's clients expect skipACL to accept their ACLs.
+        if (!state.enforcesAcls() && !zooKeeperClient && !OperatorPolicy.isOpen(acl) && !isRepair(operation)) {
+            return NOT_ENFORCED;
         }
         try {
             operation.withAcl(Acls.resolved(acl, identities));
@@ -127,29 +144,42 @@ final class WriteChecks {
         }
     }
 
-    /** Returns the first path whose new ACL would have been rejected if ACLs were enforced; null if there is none. */
-    @Nullable String invalidOnceEnforced() {
-        return invalidOnceEnforced;
+    /** Whether an operator replaces a stored ACL, as is needed before wrong ones are enforced. */
+    private boolean isRepair(Operation operation) {
+        Znode znode = operation instanceof Operation.SetAcl ? state.tree().get(operation.target()) : null;
+        return znode != null && !OperatorPolicy.isOpen(znode.acl()) && AccessRules.isSuper(identities);
     }
 
-    /** Returns the operations with the {@code auth} scheme replaced by the writer's identities. */
+    /** Returns the operations as they are logged. */
     List<Operation> resolved(List<Operation> operations) {
         boolean setsAcl = false;
         for (Operation operation : operations) {
-            setsAcl |= operation.newAcl() != null || Users.isWithin(operation.target());
+            setsAcl |= operation instanceof Operation.Create || operation.newAcl() != null;
         }
         if (!setsAcl) {
-            return operations; // the common case
+            return operations;
         }
         List<Operation> resolved = new ArrayList<>(operations.size());
         for (Operation operation : operations) {
-            List<Acl> acl = operation.newAcl();
-            boolean createsUser = operation instanceof Operation.Create && Users.isWithin(operation.target());
-            resolved.add(
-                    createsUser
-                            ? operation.withAcl(Users.ACL)
-                            : acl == null ? operation : operation.withAcl(Acls.resolved(acl, identities)));
+            resolved.add(resolved(operation));
         }
         return resolved;
+    }
+
+    /** In the log, a create inherits only by its option, and is otherwise open without an ACL. Every served version executes that alike. */
+    private Operation resolved(Operation operation) {
+        List<Acl> acl = operation.newAcl();
+        if (operation instanceof Operation.Create create) {
+            if (Users.isWithin(create.path())) {
+                return create.withAcl(Users.ACL);
+            }
+            if (acl == null) {
+                return zooKeeperClient ? create : create.inheriting();
+            }
+            if (acl.equals(OPEN)) {
+                return create.open();
+            }
+        }
+        return acl == null ? operation : operation.withAcl(Acls.resolved(acl, identities));
     }
 }

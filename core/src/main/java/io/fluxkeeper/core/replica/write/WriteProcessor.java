@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.replica.write;
 
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.admission.Verdict;
 import io.fluxkeeper.core.admission.WriteAdmission;
@@ -23,6 +24,7 @@ import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.replica.session.Attachments.Attachment;
 import io.fluxkeeper.core.replica.session.SessionKeys;
 import io.fluxkeeper.core.replica.session.StallEvictor;
+import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
@@ -137,19 +139,31 @@ public final class WriteProcessor implements ReplicaProcessor {
             return;
         }
         List<Identity> identities = caller.identities();
-        WriteChecks checks = new WriteChecks(context.state, context.operators, addresses, identities);
+        WriteChecks checks =
+                new WriteChecks(context.state, context.operators, addresses, identities, caller.isZooKeeperClient());
+        boolean parentDecides =
+                caller.isZooKeeperClient() && !context.config.access().strict();
         WriteChecks.WriteRejection why = NegativeVersions.check(write, context.state, caller);
         why = why == null ? checks.check(write) : why;
+        if (why == null && !parentDecides) {
+            why = ProtectedChildren.check(
+                    write, context.state, stamp == null ? SessionId.NONE : stamp.session(), identities);
+        }
         if (why != null) {
             refuse(caller, stamp, generation, why);
             return;
         }
-        context.aclDryRun.reportInvalidAcl(checks.invalidOnceEnforced(), identities);
         List<Operation> then = checks.resolved(write.then());
         Transaction.Body body = write.isConditional()
                 ? new Transaction.When(
                         stamp, generation, write.when(), then, checks.resolved(write.otherwise()), identities)
-                : new Transaction.Write(stamp, generation, write.listsResults(), then, identities);
+                : new Transaction.Write(
+                        stamp,
+                        generation,
+                        write.listsResults(),
+                        then,
+                        identities,
+                        parentDecides && context.state.protectsChildren());
         admit(caller, body);
     }
 
@@ -207,6 +221,17 @@ public final class WriteProcessor implements ReplicaProcessor {
 
     /** Submits a change of settings. The change is never retried, because a retry could overwrite a later change. */
     public void change(Caller caller, ClientRequest.ChangeSettings request) {
+        // An older release may have left enforcement off, without anybody having asked for that.
+        boolean raises =
+                request.changes().getOrDefault(SemanticsVersion.SETTING, 0L) > context.state.semanticsVersion();
+        if (raises && !context.state.enforcesAcls() && !request.changes().containsKey(SettingDefinition.ENFORCE_ACLS)) {
+            refuse(
+                    caller.handle(),
+                    ErrorCode.BAD_ARGUMENTS,
+                    "this ensemble does not enforce ACLs. As an operator, add enforceAcls=1 to this change,"
+                            + " or enforceAcls=0 to go on ignoring them");
+            return;
+        }
         Transaction.Body body = new Transaction.ChangeSettings(new TreeMap<>(request.changes()));
         enqueue(caller, null, 0, false, body, NO_PASSWORD, Verdict.Cost.NONE);
     }

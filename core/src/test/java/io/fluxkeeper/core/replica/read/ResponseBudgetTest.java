@@ -45,7 +45,8 @@ class ResponseBudgetTest {
     private static final ClientRequest.ReadRequest GET_BIG = new ClientRequest.GetData(BIG, ReadStamp.NONE);
     private static final ClientRequest.ReadRequest GET_SMALL = new ClientRequest.GetData(SMALL, ReadStamp.NONE);
 
-    private ReplicaHarness peer = new ReplicaHarness().readingBlobs().leads();
+    private ReplicaHarness peer =
+            new ReplicaHarness(ReplicaHarness.newest()).readingBlobs().leads();
 
     ResponseBudgetTest() {
         create(BIG, BYTES);

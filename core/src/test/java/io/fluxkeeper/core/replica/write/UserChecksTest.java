@@ -31,7 +31,7 @@ class UserChecksTest {
         WriteChecksTest.raise(harness);
         OperatorPolicy policy = new OperatorPolicy(PeerAccess.DEFAULT, () -> harness.state, () -> true);
         WriteChecks.WriteRejection why = new WriteChecks(
-                        harness.state, policy, list -> null, operator ? List.of(Identity.SUPER) : List.of())
+                        harness.state, policy, list -> null, operator ? List.of(Identity.SUPER) : List.of(), false)
                 .check(List.of(operation));
         return why == null ? null : why.code();
     }

@@ -44,7 +44,7 @@ class WriteChecksTest {
 
     private static WriteChecks checks(StateHarness harness) {
         OperatorPolicy policy = new OperatorPolicy(PeerAccess.DEFAULT, () -> harness.state, () -> true);
-        return new WriteChecks(harness.state, policy, list -> null, List.of(Identity.ANYONE));
+        return new WriteChecks(harness.state, policy, list -> null, List.of(Identity.ANYONE), false);
     }
 
     /** The peer's state may be empty or stale, which would make a restricted ensemble look open. */
@@ -55,11 +55,11 @@ class WriteChecksTest {
         List<Operation> change =
                 List.of(new Operation.SetData(ZnodePath.of(MemberList.PATH), StateHarness.bytes("1=a:1:2"), -1));
 
-        assertThat(new WriteChecks(harness.state, policy, list -> null, List.of())
+        assertThat(new WriteChecks(harness.state, policy, list -> null, List.of(), false)
                         .check(change)
                         .code())
                 .isEqualTo(ErrorCode.NOT_SERVING);
-        assertThat(new WriteChecks(harness.state, policy, list -> null, List.of(Identity.SUPER)).check(change))
+        assertThat(new WriteChecks(harness.state, policy, list -> null, List.of(Identity.SUPER), false).check(change))
                 .isNull();
     }
 }

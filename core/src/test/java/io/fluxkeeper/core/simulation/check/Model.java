@@ -110,6 +110,7 @@ public final class Model {
     private record WriteStampKey(SessionId session, long cxid) {}
 
     private @Nullable Zxid lastUnservable;
+    private Zxid lastRaise = Zxid.ZERO;
 
     public Model() {
         this(1);
@@ -162,6 +163,11 @@ public final class Model {
     /** The last transaction that was executed at a version at which no client is served; null if there is none. */
     public @Nullable Zxid lastUnservable() {
         return lastUnservable;
+    }
+
+    /** The last transaction that has raised the semantics version. */
+    public Zxid lastRaise() {
+        return lastRaise;
     }
 
     /** The current permissions of a client with these identities. */
@@ -307,6 +313,7 @@ public final class Model {
         boolean allowed = wanted >= 0 && !changes.containsKey(FIXED);
         ephemeralsMax = allowed ? (int) wanted : ephemeralsMax;
         enforced = allowed ? changes.getOrDefault("enforceAcls", enforced ? 1L : 0L) == 1 : enforced;
+        lastRaise = allowed && changes.getOrDefault("semanticsVersion", version) > version ? last : lastRaise;
         version = allowed ? changes.getOrDefault("semanticsVersion", version) : version;
         tree.inheritsAcls = version >= 8;
         tree.queueProgress = version >= 8;
@@ -332,6 +339,9 @@ public final class Model {
         ErrorCode refusal = null;
         List<Event> changes = List.of();
         if (took) {
+            tree.putsInherit = version >= 10;
+            tree.protectsChildren =
+                    version >= 10 && !(write instanceof Transaction.Write plain && plain.parentDecides());
             refusal = tree.execute(
                     operations, entry.zxid(), timeMillis, session, ephemeralsMax, access(write.identities()));
             changes = takeEvents(entry.zxid());

@@ -16,6 +16,27 @@ final class AccessMutants {
                             "get(path) == null ? null : checkAccess(delete, path, path, get(path).acl());")
                     .whereAclsChange(),
             Mutant.of(
+                            "the parent alone decides about a delete",
+                            CHECKER,
+                            "state/Execution",
+                            "if (follows(Rule.PROTECTED_CHILDREN) && !parentDecides) {",
+                            "if (parentDecides) {")
+                    .whereAclsChange(),
+            Mutant.of(
+                            "a put creates open znodes",
+                            CHECKER,
+                            "state/Execution",
+                            ".withInheritingPuts(follows(Rule.INHERITING_PUTS))",
+                            "")
+                    .whereAclsChange(),
+            Mutant.of(
+                            "a create without an ACL is open",
+                            CHECKER,
+                            "replica/write/WriteChecks",
+                            "return zooKeeperClient ? create : create.inheriting();",
+                            "return create;")
+                    .whereAclsChange(),
+            Mutant.of(
                             "the version comes before the permission",
                             CHECKER,
                             PLAN,

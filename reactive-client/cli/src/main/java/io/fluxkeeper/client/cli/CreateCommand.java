@@ -42,7 +42,7 @@ final class CreateCommand extends ServiceCommand {
     @Option(
             names = {"-p", "--parents"},
             order = 3,
-            description = "Create missing parents, with no data and the same ACL as the new znode.")
+            description = "Create missing parents, with no data. They get the ACL of --acl, or else inherit theirs.")
     private boolean parents;
 
     @Option(
@@ -79,7 +79,7 @@ final class CreateCommand extends ServiceCommand {
             paramLabel = AclText.FORM,
             hideParamSyntax = true,
             converter = AclText.Converter.class,
-            description = "The znode's ACL, in the syntax of the setacl command. Default: full access for everyone.")
+            description = "The znode's ACL, in the syntax of the setacl command. Default: the parent's.")
     private @Nullable AclText acl;
 
     @Mixin
@@ -181,7 +181,7 @@ final class CreateCommand extends ServiceCommand {
     }
 
     private @Nullable List<Acl> aclOrNull() {
-        return acl == null ? null : acl.unlessOpen();
+        return acl == null ? null : acl.acl();
     }
 
     private CreateMode mode() {

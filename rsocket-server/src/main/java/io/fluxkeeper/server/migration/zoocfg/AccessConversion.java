@@ -22,8 +22,8 @@ record AccessConversion(SourceSettings source, ConvertedConfig target) {
         target.set(ConfigKey.ZOOKEEPER_STRICT_ACCESS, false);
         target.note(
                 "zookeeper.strictAccess",
-                "as in ZooKeeper, recursive watches reach below unreadable znodes, and anyone may run the enabled"
-                        + " four-letter words; remove the key for Fluxkeeper's stricter rules");
+                "as in ZooKeeper, the parent's ACL alone decides about a delete, recursive watches reach below"
+                        + " unreadable znodes, and anyone may run the enabled four-letter words; remove the key for Fluxkeeper's stricter rules");
         if (source.flag("audit.enable")) {
             target.set(ConfigKey.AUDIT, "on");
         }

@@ -1333,7 +1333,7 @@ class ConsoleIT {
     void folderThatWasDeletedZnodeByZnodeComesBackWholeWithItsAcls() throws Exception {
         createChildren("/lost/config", 33);
         client.raw()
-                .setAcl("/lost/config/item-7", AclFormat.parse("user:anna:cdrwa"), -1)
+                .setAcl("/lost/config/item-7", AclFormat.parse("user:anna:cdrwa,world:anyone:d"), -1)
                 .block(SOON);
         choose("/lost");
         for (int i = 0; i < 33; i++) {

@@ -104,7 +104,7 @@ class PastGuardsTest {
         String then = "0x" + Long.toHexString(Zxid.parse(put("/b", "")).value());
         String acl = exits(0, "getacl", "/a").out();
         put("/a", "longer");
-        exits(0, "setacl", "/a", "world:anyone:r");
+        exits(0, "setacl", "/a", "world:anyone:dr");
         exits(0, "delete", "/a");
 
         assertThat(exits(0, "getacl", "--at", then, "/a").out()).isEqualTo(acl);

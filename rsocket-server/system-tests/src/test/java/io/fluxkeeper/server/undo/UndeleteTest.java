@@ -234,7 +234,7 @@ class UndeleteTest {
         String top = "/" + name;
         List.of("/a", "/b").forEach(child -> put(top + child, "500"));
         if (acl) {
-            run(0, "setacl " + top + "/a auth::cdrwa");
+            run(0, "setacl " + top + "/a auth::cdrwa,world:anyone:d");
         }
         client.raw().delete(top + "/a").block(SOON);
         put(top + "/a", again);
@@ -248,7 +248,7 @@ class UndeleteTest {
         undeleteFromEarlierStart(top, choices);
 
         assertThat(get(top + "/a")).isEqualTo("500");
-        assertThat(run(0, "getacl " + top + "/a").contains("anyone")).isEqualTo(!acl);
+        assertThat(run(0, "getacl " + top + "/a").contains("anyone:cdrwa")).isEqualTo(!acl);
     }
 
     /** The earlier znode may be an old deployment, or the setting that a default has replaced. */

@@ -135,17 +135,18 @@ class RecipeAclsTest {
     }
 
     @Test
-    void aClosedLockPathGoesWithItsLastContenderAndFencedWritesKeepTheirAcl() {
+    void aClosedLockPathGoesWithItsLastContenderAndFencedWritesInherit() {
         Simulation.peers(1).seed(1).run(ensemble -> {
             FluxkeeperClient anna = ownerOfTeam(ensemble, Acl.READ | Acl.CREATE | Acl.DELETE);
             ensemble.await(DistributedLock.of("/team/a/b")
-                    .using(anna, fence -> fence.run(multi -> multi.create("/team/open", "x", CreateMode.PERSISTENT)))
+                    .using(anna, fence -> fence.run(multi -> multi.create("/team/fenced", "x", CreateMode.PERSISTENT)))
                     .then());
 
             assertThat(ensemble.await(anna.at("/team").childNames().collectList()))
-                    .containsExactly("open");
-            assertThat(ensemble.await(ensemble.client().at("/team/open").text()))
-                    .isEqualTo("x");
+                    .containsExactly("fenced");
+            FluxkeeperClient stranger = ensemble.client();
+            assertThatThrownBy(() -> ensemble.await(stranger.at("/team/fenced").text()))
+                    .hasMessageContaining("NO_AUTH");
         });
     }
 

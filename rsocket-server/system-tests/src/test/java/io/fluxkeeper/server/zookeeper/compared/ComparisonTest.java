@@ -69,17 +69,28 @@ class ComparisonTest {
     private static RealZooKeeper real;
     private static FluxkeeperServer ours;
 
+    /** Has {@code zookeeper.strictAccess: false}, and so deletes by ZooKeeper's rule. */
+    private static FluxkeeperServer lenient;
+
     @BeforeAll
     static void start() throws Exception {
-        CompletableFuture<FluxkeeperServer> starting = FluxkeeperServer.builder()
-                .dataDirectory(directory.resolve("ours"))
+        CompletableFuture<FluxkeeperServer> starting = startOurs("ours", true);
+        CompletableFuture<FluxkeeperServer> startingLenient = startOurs("lenient", false);
+        real = new RealZooKeeper(directory, 0, "zookeeper.extendedTypesEnabled=true");
+        ours = starting.join();
+        lenient = startingLenient.join();
+        checkContainersEvery(CONTAINER_CHECK_MILLIS, ours);
+        checkContainersEvery(CONTAINER_CHECK_MILLIS, lenient);
+    }
+
+    private static CompletableFuture<FluxkeeperServer> startOurs(String name, boolean strict) {
+        return FluxkeeperServer.builder()
+                .dataDirectory(directory.resolve(name))
                 .set(ConfigKey.ZOOKEEPER_PORT, "0")
+                .set(ConfigKey.ZOOKEEPER_STRICT_ACCESS, String.valueOf(strict))
                 .start()
                 .timeout(SOON)
                 .toFuture();
-        real = new RealZooKeeper(directory, 0, "zookeeper.extendedTypesEnabled=true");
-        ours = starting.join();
-        checkContainersEvery(CONTAINER_CHECK_MILLIS, ours);
     }
 
     static void checkContainersEvery(long millis, FluxkeeperServer ours) {
@@ -97,13 +108,12 @@ class ComparisonTest {
     static void stop() {
         real.close();
         ours.stop().block(SOON);
+        lenient.stop().block(SOON);
     }
 
     static Stream<Scenario> scenarios() {
         List<Scenario> slow = Boolean.getBoolean("compare.slow") ? SessionScenarios.SLOW : List.of();
-        Stream<Scenario> random = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
-                .boxed()
-                .flatMap(seed -> Stream.of(RandomScenario.of(seed, STEPS), RandomScenario.withAcls(seed, 2 * STEPS)));
+        Stream<Scenario> random = seeds().mapToObj(seed -> RandomScenario.of(seed, STEPS));
         Stream<Scenario> written = Stream.of(
                         TreeScenarios.ALL,
                         WatchScenarios.ALL,
@@ -119,6 +129,16 @@ class ComparisonTest {
     @MethodSource("scenarios")
     void clientsSeeTheSameResultsAsWithZooKeeper(Scenario scenario) {
         compare(scenario, real, ours);
+    }
+
+    static LongStream seeds() {
+        return LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void withoutStrictAccessRandomAclsWorkAsInZooKeeper(long seed) {
+        compare(RandomScenario.withAcls(seed, 2 * STEPS), real, lenient);
     }
 
     static void compare(Scenario scenario, RealZooKeeper real, FluxkeeperServer ours) {
