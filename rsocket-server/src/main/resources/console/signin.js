@@ -46,7 +46,7 @@ function askForToken() {
       resolve(typed);
     } else {
       $("sign-in-error").textContent = error.status === UNAUTHORIZED && !typed.includes(":")
-        ? "This token is not valid. Enter the token from the file operator.token in this peer's data directory, or enter an operator's name and token as NAME:TOKEN."
+        ? "This token is not valid. Enter the output of fluxkeeper secret --operator-token FILE, or without a secret the file operator.token in this peer's data directory, or enter an operator's name and token as NAME:TOKEN."
         : escapeInvisible(error.message);
     }
   }));

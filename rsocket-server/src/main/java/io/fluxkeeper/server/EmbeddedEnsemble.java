@@ -124,8 +124,8 @@ public final class EmbeddedEnsemble {
     }
 
     /**
-     * Returns a builder for a client that connects to one peer as an operator. The client uses a single peer because
-     * each peer accepts only its own operator token. This method prefers a peer that is serving and is not being added
+     * Returns a builder for a client that connects to one peer as an operator. The client uses a single peer because,
+     * without a secret, each peer accepts only its own operator token. This method prefers a peer that is serving and is not being added
      * or removed.
      */
     private FluxkeeperClientBuilder operatorOfAnotherPeer(PeerId changing) throws IOException {
@@ -135,10 +135,16 @@ public final class EmbeddedEnsemble {
                         .thenComparing(peer -> !peer.getValue().status().serving()))
                 .orElseThrow(() ->
                         new IllegalStateException("no peer is running; start a peer before changing the members"));
-        String token = Files.readString(chosen.getValue().dataDirectory().resolve(Operators.TOKEN_FILE));
-        return FluxkeeperClient.builder()
-                .addresses(chosen.getValue().clientAddress().toString())
-                .authenticate("super", token.strip());
+        FluxkeeperServer server = chosen.getValue();
+        FluxkeeperClientBuilder client =
+                FluxkeeperClient.builder().addresses(server.clientAddress().toString());
+        Path secret = server.config().access().secret();
+        return secret == null
+                ? client.authenticate(
+                        "super",
+                        Files.readString(server.dataDirectory().resolve(Operators.TOKEN_FILE))
+                                .strip())
+                : client.secretFile(secret);
     }
 
     private static boolean votes(ServerReply.Members list, PeerId peer) {

@@ -91,6 +91,10 @@ public final class FluxkeeperServer {
         return supervisor.current().config().data();
     }
 
+    ServerConfig config() {
+        return supervisor.current().config();
+    }
+
     public PeerStatus status() {
         return supervisor.current().status();
     }

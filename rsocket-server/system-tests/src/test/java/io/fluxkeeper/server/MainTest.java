@@ -289,6 +289,7 @@ class MainTest {
             {dta: DIR} | did you mean "data"
             {data: DIR/peer.yaml/data} | is not a directory
             {audit: DIR} | must be a file
+            {client: "0.0.0.0:7400"} | run `fluxkeeper secret > secret` once
             {admin: "0.0.0.0:7400"} | port 7400 is used twice
             {tls: {certificate: DIR/none.pem, clients: required}} | none.pem
             """)

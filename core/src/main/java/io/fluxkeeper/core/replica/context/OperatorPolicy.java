@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class OperatorPolicy {
     private static final String EXPOSED_PEER_PORT = "access control is in use, but the peer port accepts connections"
             + " without TLS: any process that reaches the port can impersonate an offline member and copy all data."
-            + " Set tls.peers to required";
+            + " Give the peers a secret, and remove the port from the key insecure";
 
     private static final String HOW_TO_AUTHENTICATE =
             "; authenticate with operator.token or as an identity in access.super";

@@ -3,6 +3,9 @@ package io.fluxkeeper.link.tls;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Comparator;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +27,7 @@ public record TlsMaterial(@Nullable PrivateKey key, List<X509Certificate> chain,
     /** A client context for TLS 1.3. The caller must enable host name verification, as {@link ClientTls} does. */
     public SslContext forClient() {
         SslContextBuilder builder = SslContextBuilder.forClient().protocols("TLSv1.3");
-        return build(key == null ? builder : builder.keyManager(key, chain));
+        return build(key == null ? builder : builder.keyManager(keyManager(key)));
     }
 
     /**
@@ -35,7 +39,7 @@ public record TlsMaterial(@Nullable PrivateKey key, List<X509Certificate> chain,
         if (key == null) {
             throw new IllegalArgumentException("a TLS server needs a certificate and its key");
         }
-        return build(SslContextBuilder.forServer(key, chain)
+        return build(SslContextBuilder.forServer(keyManager(key))
                 .protocols(protocols)
                 .clientAuth(authorities.isEmpty() ? ClientAuth.NONE : clients));
     }
@@ -77,18 +81,26 @@ public record TlsMaterial(@Nullable PrivateKey key, List<X509Certificate> chain,
                 .anyMatch(each -> authorities.stream().anyMatch(ca -> CertificateChains.isIssuedBy(each, ca)));
     }
 
-    /** Whether the chain is a single path. While a secret is rotated, it leads to two CAs. */
-    private boolean isLinear() {
-        return IntStream.range(1, chain.size())
+    /** While a secret is rotated, the chain leads to two CAs. Only a JKS store accepts a chain that is not one path. */
+    private KeyManagerFactory keyManager(PrivateKey own) {
+        boolean onePath = IntStream.range(1, chain.size())
                 .allMatch(i -> chain.get(i)
                         .getSubjectX500Principal()
                         .equals(chain.get(i - 1).getIssuerX500Principal()));
+        char[] noPassword = {};
+        try {
+            KeyStore store = KeyStore.getInstance(onePath ? KeyStore.getDefaultType() : "JKS");
+            store.load(null, null);
+            store.setKeyEntry("own", own, noPassword, chain.toArray(X509Certificate[]::new));
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(store, noPassword);
+            return keys;
+        } catch (GeneralSecurityException | IOException refused) {
+            throw new IllegalArgumentException("cannot use the key of " + this + ": " + refused.getMessage(), refused);
+        }
     }
 
     private SslContext build(SslContextBuilder builder) {
-        if (!isLinear()) {
-            builder.keyStoreType("JKS"); // Netty passes the chain through a key store, and PKCS#12 rejects this one
-        }
         try {
             return (authorities.isEmpty() ? builder : builder.trustManager(authorities)).build();
         } catch (SSLException refused) {

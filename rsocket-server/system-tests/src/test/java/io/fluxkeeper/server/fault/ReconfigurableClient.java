@@ -17,8 +17,12 @@ abstract class ReconfigurableClient implements AutoCloseable {
     /** The pause between writes, which leaves the peers CPU time for TLS handshakes. */
     private static final long PAUSE_NANOS = 20_000_000;
 
-    /** @param own the client's certificate and key, in one file */
-    record TlsFilesOfUser(Path ca, Path own) {}
+    /**
+     * @param own the client's certificate and key, in one file; null if the client has a token
+     * @param token the file with the client's token; null if the client has a certificate
+     */
+    record TlsFilesOfUser(
+            Path ca, @Nullable Path own, @Nullable Path token) {}
 
     final String path;
     private final Thread thread;

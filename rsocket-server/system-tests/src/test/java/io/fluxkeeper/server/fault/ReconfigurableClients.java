@@ -13,6 +13,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,9 @@ final class ReconfigurableClients {
                     .addresses(addresses)
                     .sessionTimeout(Duration.ofMillis(SESSION_MILLIS))
                     .requestTimeout(SOON);
-            if (tls != null) {
+            if (tls != null && tls.token() != null) {
+                builder.tokenFile(tls.token());
+            } else if (tls != null) {
                 builder.tls(tls.ca()).certificate(tls.own(), tls.own());
             }
             FluxkeeperClient connected = builder.connect().block(SOON);
@@ -109,9 +112,15 @@ final class ReconfigurableClients {
                 config.setProperty(
                         ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
                 config.setProperty("zookeeper.ssl.trustStore.location", tls.ca().toString());
-                config.setProperty("zookeeper.ssl.keyStore.location", tls.own().toString());
+                if (tls.own() != null) {
+                    config.setProperty(
+                            "zookeeper.ssl.keyStore.location", tls.own().toString());
+                }
             }
             client = new ZooKeeper(addresses, SESSION_MILLIS, event -> {}, config);
+            if (tls != null && tls.token() != null) {
+                client.addAuthInfo("user", Files.readAllBytes(tls.token()));
+            }
         }
 
         @Override
@@ -164,7 +173,9 @@ final class ReconfigurableClients {
         @Override
         void connect(@Nullable TlsFilesOfUser tls) {
             ofTls.clear();
-            if (tls != null) {
+            if (tls != null && tls.token() != null) {
+                ofTls.addAll(List.of("--token-file", tls.token().toString()));
+            } else if (tls != null) {
                 ofTls.addAll(
                         List.of("--ca", tls.ca().toString(), "--cert", tls.own().toString()));
             }

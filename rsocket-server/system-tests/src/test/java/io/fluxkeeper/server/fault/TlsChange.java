@@ -5,17 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.tls.TestCertificates;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -28,19 +25,17 @@ import org.junit.jupiter.api.io.TempDir;
  * then to another CA. No client may see an error beyond its own retries, and no write may be lost.
  */
 class TlsChange {
-    private static final int WRITES_BETWEEN = 3;
-
     @TempDir
     Path directory;
 
     private final List<Integer> zooKeeperPorts = TestPorts.take(3);
-    private final List<ReconfigurableClient> users = new ArrayList<>();
     private TestCertificates first;
     private TestCertificates second;
     private Path trusted;
     private Path ofPeers;
     private Path ofUsers;
     private ProcessEnsemble ensemble;
+    private MixedLoad load;
 
     @BeforeEach
     void prepare() throws Exception {
@@ -53,29 +48,26 @@ class TlsChange {
         ensemble = ProcessEnsemble.prepared(
                         directory, "--config", configuration().toString())
                 .started(peer -> peer.with("--zookeeper-port", String.valueOf(zooKeeperPorts.get(peer.id - 1))));
+        load = new MixedLoad(ensemble, zooKeeperPorts);
     }
 
     @AfterEach
     void end() {
-        users.forEach(ReconfigurableClient::close);
+        load.close();
         ensemble.close();
         TestPorts.giveBack(zooKeeperPorts);
     }
 
     @Test
     void enablingTlsAndRotatingTheCaDoNotDisruptClients() throws Exception {
-        ensemble.awaitServing();
-        ReconfigurableClients.Native user = startLoad();
+        load.start();
 
         configure("both", "optional");
-        restartOneByOne();
-        users.forEach(each -> {
-            each.change(new ReconfigurableClient.TlsFilesOfUser(trusted, ofUsers));
-            awaitProgress();
-        });
+        load.restartOneByOne();
+        load.change(new ReconfigurableClient.TlsFilesOfUser(trusted, ofUsers, null));
         ensemble.peers.forEach(
                 peer -> peer.connectsBy(client -> client.tls(trusted).certificate(ofUsers, ofUsers)));
-        assertThat(user.who()).contains(new Identity("x509", "CN=ann"));
+        assertThat(load.ofJava.who()).contains(new Identity("x509", "CN=ann"));
 
         Files.writeString(trusted, Files.readString(first.ca()) + Files.readString(second.ca()));
         awaitAllToTake(1);
@@ -83,31 +75,14 @@ class TlsChange {
         awaitAllToTake(2);
         replace(ofUsers, second.of("ann")); // sessions are bound to this name
         configure("required", "required");
-        restartOneByOne(); // forces every client to reconnect
-        assertThat(user.who()).contains(new Identity("x509", "CN=ann"));
+        load.restartOneByOne(); // forces every client to reconnect
+        assertThat(load.ofJava.who()).contains(new Identity("x509", "CN=ann"));
         replace(trusted, second.ca());
         awaitAllToTake(1);
-        restartOneByOne();
+        load.restartOneByOne();
         assertThatOldCertificatesAreRefused();
 
-        for (ReconfigurableClient each : users) {
-            each.stop();
-            each.checkUnharmed();
-        }
-        ensemble.peers.forEach(this::checkThatItHasEverything);
-    }
-
-    private ReconfigurableClients.Native startLoad() {
-        FluxkeeperClient setUp = ensemble.connectTo(ensemble.peer(1));
-        setUp.raw().create("/load", null).block(SOON);
-        setUp.close().block(SOON);
-        ReconfigurableClients.Native ofJava = new ReconfigurableClients.Native("java", ensemble.addresses());
-        users.add(ofJava);
-        users.add(new ReconfigurableClients.OfZooKeeper("zookeeper", zooKeeperPorts));
-        users.add(new ReconfigurableClients.CommandLine("shell", ensemble.addresses()));
-        users.forEach(ReconfigurableClient::start);
-        awaitProgress();
-        return ofJava;
+        load.stopAndCheck();
     }
 
     private Path configuration() {
@@ -130,30 +105,6 @@ class TlsChange {
         Files.copy(by, file, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private void restartOneByOne() {
-        for (ServerProcess peer : ensemble.peers) {
-            assertThat(peer.terminate()).isZero();
-            awaitProgress();
-            peer.start();
-            ensemble.awaitServing(peer);
-            awaitProgress();
-        }
-    }
-
-    /** Waits until every client makes progress with its current connection settings. */
-    private void awaitProgress() {
-        int[] goals =
-                users.stream().mapToInt(user -> user.written() + WRITES_BETWEEN).toArray();
-        Awaitility.await("all users get on").pollInterval(Duration.ofMillis(20)).until(() -> {
-            boolean all = true;
-            for (int i = 0; i < goals.length; i++) {
-                users.get(i).checkUnharmed();
-                all &= users.get(i).hasChanged() && users.get(i).written() >= goals[i];
-            }
-            return all;
-        });
-    }
-
     /**
      * Waits until all peers have reloaded their TLS files. Client and peer ports reload independently.
      *
@@ -167,7 +118,7 @@ class TlsChange {
                                         .filter(line -> line.contains("reloaded the TLS files for new connections:"))
                                         .count()
                                 >= 2L * times));
-        awaitProgress();
+        load.awaitProgress();
     }
 
     private void assertThatOldCertificatesAreRefused() throws Exception {
@@ -183,19 +134,5 @@ class TlsChange {
                             .block(SOON))
                     .hasMessageContaining("the peer requires a trusted client certificate");
         }
-    }
-
-    /** Queries this peer only. */
-    private void checkThatItHasEverything(ServerProcess peer) {
-        FluxkeeperClient client = peer.connect();
-        client.raw().sync().block(SOON);
-        for (ReconfigurableClient user : users) {
-            ServerReply.Data found = client.raw().get(user.path).block(SOON);
-            assertThat(found.stat().version())
-                    .as("%s at peer %d", user.path, peer.id)
-                    .isEqualTo(user.written());
-            assertThat(new String(found.data(), StandardCharsets.US_ASCII)).isEqualTo(String.valueOf(user.written()));
-        }
-        client.close().block(SOON);
     }
 }

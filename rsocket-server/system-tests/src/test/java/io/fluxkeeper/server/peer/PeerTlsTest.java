@@ -109,6 +109,8 @@ class PeerTlsTest {
     void peerWhoseIdentityCannotBeVerifiedIsRejected() throws Exception {
         Path elsewhere = certificates.of("elsewhere", "-ext", "san=ip:127.0.0.2");
         SslContext stranger = new TlsFiles(elsewhere, elsewhere, certificates.ca()).forClient();
+        Path client = certificates.of("client", "-ext", "eku=clientAuth"); // runs on the absent peer's host
+        SslContext ofClient = new TlsFiles(client, client, certificates.ca()).forClient();
         addresses.put(2, new InetSocketAddress("127.0.0.1", 1));
         try (TestPeer first = new TestPeer(1, loops, options("required")).start(addresses)) {
             TcpClient plain = TcpClient.create().remoteAddress(() -> addresses.get(1));
@@ -117,6 +119,9 @@ class PeerTlsTest {
             assertRefused(
                     plain,
                     "this ensemble requires TLS between peers: give the connecting peer the ensemble's secret, or its certificate");
+            assertRefused(
+                    plain.secure(spec -> spec.sslContext(ofClient)),
+                    "the certificate of CN=client lacks serverAuth in its Extended Key Usage");
             assertRefused(
                     asAnother,
                     "the certificate of CN=elsewhere does not match 127.0.0.1, the host configured for the connecting peer");
