@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Competitors {
     private static final String ZOOKEEPER = "zookeeper";
     private static final String ETCD = "etcd";
-    private static final String TLS = "tls";
+    private static final String SECRET = "secret";
 
     private final String heap;
     private final String consensus;
@@ -34,17 +34,17 @@ final class Competitors {
 
     /**
      * Returns the services to compare, with the baseline first. The baseline is the first product or build named in
-     * {@code against}. If only {@code tls} is named, the baseline is this build without TLS.
+     * {@code against}. If only {@code secret} is named, the baseline is this build without a secret.
      */
     List<ServiceSpec> resolve(List<String> against) throws IOException, InterruptedException {
         String jar = Build.ownJar().toString();
         List<ServiceSpec> services = new ArrayList<>();
-        boolean tls = false;
+        boolean secret = false;
         for (String name : against) {
             switch (name.toLowerCase(Locale.ROOT)) {
                 case ZOOKEEPER -> services.addAll(zooKeeper());
                 case ETCD -> services.add(new ServiceSpec(ETCD, new EtcdLauncher(), Client.ETCD, jar));
-                case TLS -> tls = true;
+                case SECRET -> secret = true;
                 default ->
                     services.add(
                             name.startsWith(ServerJvm.PREFIX)
@@ -58,8 +58,8 @@ final class Competitors {
         }
         FluxkeeperLauncher launcher = ownLauncher(Client.FLUXKEEPER);
         services.add(new ServiceSpec("Fluxkeeper", launcher, Client.FLUXKEEPER, jar));
-        if (tls) {
-            services.add(new ServiceSpec("Fluxkeeper with TLS", launcher.withTls(), Client.FLUXKEEPER, jar));
+        if (secret) {
+            services.add(new ServiceSpec("Fluxkeeper with a secret", launcher.withSecret(), Client.FLUXKEEPER, jar));
         }
         return services;
     }
@@ -140,7 +140,7 @@ final class Competitors {
         Build build = new Build(Path.of(directory).toAbsolutePath());
         for (Path needed : List.of(build.server(), build.benchmark())) {
             if (!Files.exists(needed)) {
-                throw new IOException("--against must be 'zookeeper', 'etcd', 'tls' or the directory of another"
+                throw new IOException("--against must be 'zookeeper', 'etcd', 'secret' or the directory of another"
                         + " Fluxkeeper build; cannot find " + needed);
             }
         }

@@ -1,7 +1,7 @@
 package io.fluxkeeper.samples.benchmark;
 
-/** Whether the connections of Fluxkeeper peers and clients use TLS. */
+/** Whether Fluxkeeper peers have a secret, so that all connections are encrypted and authenticated. */
 enum Encryption {
     NONE,
-    TLS
+    SECRET
 }

@@ -20,7 +20,7 @@ interface EnsembleLauncher {
      *
      * @param pauses the GC log of each server; empty if the servers are not JVMs
      * @param addresses where the load generator connects
-     * @param certificate the peers' certificate, which is also their CA; null without TLS
+     * @param tokenFile the file with the load generator's token; null without a secret
      * @param command a command that reads one key with the product's command-line client
      * @param probes one for each server; may be empty unless the launcher is {@link EnsembleLauncher#observed}
      */
@@ -28,7 +28,7 @@ interface EnsembleLauncher {
             List<ChildProcess> peers,
             List<GcLog> pauses,
             List<String> addresses,
-            @Nullable Path certificate,
+            @Nullable Path tokenFile,
             ProcessBuilder command,
             List<ServerProbe> probes) {
         List<ProcessHandle> handles() {

@@ -24,12 +24,12 @@ import reactor.core.publisher.Mono;
 final class FluxkeeperConnection implements ZoneConnection {
     private final FluxkeeperClient client;
 
-    /** @param ca the CA certificate file, or null for a plaintext connection */
-    FluxkeeperConnection(String address, @Nullable Path ca) {
+    /** @param tokenFile null for a plaintext connection */
+    FluxkeeperConnection(String address, @Nullable Path tokenFile) {
         FluxkeeperClientBuilder builder =
                 FluxkeeperClient.builder().addresses(address).sessionTimeout(SESSION_TIMEOUT);
-        if (ca != null) {
-            builder.tls(ca);
+        if (tokenFile != null) {
+            builder.tokenFile(tokenFile);
         }
         client = Objects.requireNonNull(builder.connect().block(SETUP_TIME));
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.samples.benchmark;
 
+import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.samples.benchmark.LoadProcess.Client;
 import io.fluxkeeper.samples.processes.ChildProcess;
 import io.fluxkeeper.samples.processes.Ports;
@@ -14,6 +15,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * Launches Fluxkeeper.
@@ -28,8 +30,8 @@ record FluxkeeperLauncher(
         return new FluxkeeperLauncher(installation, client, Encryption.NONE, heap, List.of("--consensus", consensus));
     }
 
-    FluxkeeperLauncher withTls() {
-        return new FluxkeeperLauncher(installation, client, Encryption.TLS, heap, flags);
+    FluxkeeperLauncher withSecret() {
+        return new FluxkeeperLauncher(installation, client, Encryption.SECRET, heap, flags);
     }
 
     @Override
@@ -58,10 +60,9 @@ record FluxkeeperLauncher(
         List<Integer> zooKeeperPorts = ports.subList(2 * PEERS, 3 * PEERS);
         List<String> common = new ArrayList<>(allFlags);
         List<String> get = new ArrayList<>(List.of("-c", addresses.get(0), "get", "/"));
-        Path certificate = encryption == Encryption.NONE ? null : Certificate.in(group.directory());
-        if (certificate != null) {
-            common.addAll(List.of("--config", tlsConfiguration(certificate).toString()));
-            get.addAll(List.of("--ca", certificate.toString()));
+        Path secret = encryption == Encryption.NONE ? null : newSecret(group);
+        if (secret != null) {
+            common.addAll(List.of("--secret", secret.toString()));
         }
         List<GcLog> pauses = EnsembleLauncher.gcLogs(group);
         List<ChildProcess> peers = new ArrayList<>();
@@ -90,7 +91,11 @@ record FluxkeeperLauncher(
             addresses = EnsembleLauncher.addresses(zooKeeperPorts);
             ServerModes.awaitServing(addresses, READY_TIME);
         }
-        return new Running(peers, pauses, addresses, certificate, installation.command(get), probes);
+        Path token = secret == null ? null : newToken(secret, addresses);
+        if (token != null) {
+            get.addAll(List.of("--token-file", token.toString()));
+        }
+        return new Running(peers, pauses, addresses, token, installation.command(get), probes);
     }
 
     private static String members(int self, List<Integer> ports, IntUnaryOperator route) {
@@ -100,13 +105,35 @@ record FluxkeeperLauncher(
                 .collect(Collectors.joining(","));
     }
 
-    private static Path tlsConfiguration(Path certificate) throws IOException {
-        return Files.writeString(certificate.resolveSibling("tls.yaml"), """
-                tls:
-                  certificate: %s
-                  ca: %s
-                  clients: required
-                  peers: required
-                """.formatted(certificate, certificate));
+    private Path newSecret(ProcessGroup group) throws IOException, InterruptedException {
+        Path secret = group.directory().resolve("secret");
+        Process printing = installation
+                .secret()
+                .redirectOutput(secret.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        if (printing.waitFor() != 0) {
+            throw new IOException("fluxkeeper secret failed");
+        }
+        return secret;
+    }
+
+    /** The load runs as an ordinary user, because an operator would skip the ACL checks. */
+    private static Path newToken(Path secret, List<String> addresses) throws IOException {
+        Mono<FluxkeeperClient> operator = FluxkeeperClient.builder()
+                .addresses(addresses.toArray(String[]::new))
+                .secretFile(secret)
+                .requestTimeout(READY_TIME)
+                .connect();
+        String token = Mono.usingWhen(
+                        operator,
+                        client -> client.admin()
+                                .users()
+                                .add("load", null)
+                                .then(client.admin().users().addToken("load", "benchmark")),
+                        FluxkeeperClient::close)
+                .blockOptional()
+                .orElseThrow();
+        return Files.writeString(secret.resolveSibling("token"), token);
     }
 }

@@ -64,6 +64,11 @@ record Installation(Build build, @Nullable Path launcher, ServerJvm jvm) {
         return server;
     }
 
+    /** Returns the command that prints a new secret. */
+    ProcessBuilder secret() {
+        return launcher == null ? server(List.of(), List.of("secret")) : script(jvm, launcher, List.of("secret"));
+    }
+
     /** Returns the command that runs the command-line client with these arguments. */
     ProcessBuilder command(List<String> args) {
         if (launcher == null) {

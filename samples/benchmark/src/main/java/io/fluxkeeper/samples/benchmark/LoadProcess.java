@@ -70,9 +70,9 @@ public final class LoadProcess {
         ZOOKEEPER,
         ETCD;
 
-        LoadConnection connect(String address, @Nullable Path ca) {
+        LoadConnection connect(String address, @Nullable Path tokenFile) {
             return switch (this) {
-                case FLUXKEEPER -> new FluxkeeperConnection(address, ca);
+                case FLUXKEEPER -> new FluxkeeperConnection(address, tokenFile);
                 case ZOOKEEPER -> new ZooKeeperConnection(address);
                 case ETCD -> new EtcdConnection(address);
             };

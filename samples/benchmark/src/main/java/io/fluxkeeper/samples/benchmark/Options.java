@@ -92,10 +92,10 @@ final class Options {
     List<String> connect = List.of();
 
     @Option(
-            names = "--ca",
+            names = "--token-file",
             paramLabel = "FILE",
-            description = "Use TLS for the --connect peers, trusting these CA certificates (PEM).")
-    @Nullable Path ca;
+            description = "The token for --connect peers that have a secret.")
+    @Nullable Path tokenFile;
 
     @Option(
             names = "--against",
@@ -103,7 +103,7 @@ final class Options {
             description = {
                 "Compare this build with other services, in alternating rounds. WHAT is a comma-separated list."
                         + " Each item is zookeeper, etcd (from the"
-                        + " PATH), tls (this build with TLS for clients and peers),"
+                        + " PATH), secret (this build with a secret and a token),"
                         + " jvm:OPTIONS (this build with other JVM options), or the directory of another Fluxkeeper build."
                         + " Starts an ensemble for each service."
             })
@@ -188,17 +188,17 @@ final class Options {
                 against == null || workload != Workload.ECHO && connect.isEmpty(),
                 "--against cannot be combined with --connect or --workload echo");
         require(
-                ca == null || !connect.isEmpty() && workload != Workload.ECHO,
-                "--ca requires --connect and a workload other than echo; to start peers with TLS, use --against tls");
+                tokenFile == null || !connect.isEmpty() && workload != Workload.ECHO,
+                "--token-file requires --connect and a workload other than echo; to start peers with a secret, use --against secret");
         require(CONSENSUS.contains(consensus), "--consensus must be one of %s, not '%s'", CONSENSUS, consensus);
     }
 
     /**
      * The arguments for a load process that runs the same workload against the given peers.
      *
-     * @param authority the CA certificate file, or null for plaintext connections
+     * @param token the file with the token, or null for plaintext connections
      */
-    List<String> loadProcessArgs(List<String> peers, @Nullable Path authority) {
+    List<String> loadProcessArgs(List<String> peers, @Nullable Path token) {
         List<String> load = new ArrayList<>(List.of(
                 "--workload",
                 workload.name(),
@@ -212,8 +212,8 @@ final class Options {
                 Integer.toString(keys),
                 "--connect",
                 String.join(",", peers)));
-        if (authority != null) {
-            load.addAll(List.of("--ca", authority.toString()));
+        if (token != null) {
+            load.addAll(List.of("--token-file", token.toString()));
         }
         return load;
     }

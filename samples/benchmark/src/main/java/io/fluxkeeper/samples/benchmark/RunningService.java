@@ -87,8 +87,8 @@ final class RunningService implements AutoCloseable {
 
     /** Sets up the connections and znodes for a workload. The previous workload must be finished. */
     void prepare(Options stage) throws IOException {
-        load.send(String.join(
-                LoadProcess.SEPARATOR, stage.loadProcessArgs(ensemble.addresses(), ensemble.certificate())));
+        load.send(
+                String.join(LoadProcess.SEPARATOR, stage.loadProcessArgs(ensemble.addresses(), ensemble.tokenFile())));
     }
 
     /** Runs the load for the given time without recording results. */

@@ -38,7 +38,7 @@ final class ZnodeLoad {
     ZnodeLoad(Options options, List<String> addresses, Client library) {
         this.options = options;
         Function<Integer, LoadConnection> connect =
-                i -> library.connect(addresses.get(i % addresses.size()), options.ca);
+                i -> library.connect(addresses.get(i % addresses.size()), options.tokenFile);
         clients = concurrently(IntStream.range(0, options.connections).boxed(), connect);
         writers = concurrently(
                 IntStream.range(0, options.workload.hasWatchers() ? addresses.size() : 0)

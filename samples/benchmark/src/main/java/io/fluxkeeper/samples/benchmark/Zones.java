@@ -48,7 +48,7 @@ public final class Zones extends Experiment {
         requireRange("--delay-millis", delayMillis, 1, 150);
         requireRange("--samples", samples, 1, 10_000);
         requireServers(HEAP, consensus);
-        if (against.contains("etcd") || against.contains("tls")) {
+        if (against.contains("etcd") || against.contains("secret")) {
             throw new IllegalArgumentException("--against must be zookeeper or the directory of a Fluxkeeper build");
         }
     }

@@ -23,8 +23,8 @@ class BenchmarkTest {
     @CsvSource(delimiter = '|', textBlock = """
             --plan all.plan | --plan requires --against
             --workload get --plot rates.svg | --plot requires --against
-            --workload get --against tls --plot absent/rates.svg | --plot must name a file in an existing directory, not absent/rates.svg
-            --plan absent --against tls | --plan: cannot read absent
+            --workload get --against secret --plot absent/rates.svg | --plot must name a file in an existing directory, not absent/rates.svg
+            --plan absent --against secret | --plan: cannot read absent
             --keys 5 | Missing required option: '--workload=NAME'
             --workload get --connections 0 | --connections must be at least 1, not 0
             --workload get --connections 8 --in-flight 7 | --in-flight must be at least --connections (8), not 7

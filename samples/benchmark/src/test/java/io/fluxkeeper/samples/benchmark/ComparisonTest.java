@@ -175,8 +175,9 @@ class ComparisonTest {
 
         assertThat(code).isEqualTo(1);
         assertThat(err.toString(StandardCharsets.UTF_8))
-                .isEqualTo("benchmark: failed: --against must be 'zookeeper', 'etcd', 'tls' or the directory of another"
-                        + " Fluxkeeper build; cannot find " + directory
-                        + "/rsocket-server/target/fluxkeeper-server.jar\n");
+                .isEqualTo(
+                        "benchmark: failed: --against must be 'zookeeper', 'etcd', 'secret' or the directory of another"
+                                + " Fluxkeeper build; cannot find " + directory
+                                + "/rsocket-server/target/fluxkeeper-server.jar\n");
     }
 }
