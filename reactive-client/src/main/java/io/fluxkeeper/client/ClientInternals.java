@@ -6,6 +6,8 @@ import io.fluxkeeper.client.support.RecipeChannel;
 import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.client.support.ValueFormat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
@@ -17,6 +19,11 @@ import reactor.core.publisher.Mono;
  */
 public final class ClientInternals {
     private ClientInternals() {}
+
+    /** Returns the CAs of the ensemble's secret, as the client's peer has presented them. */
+    public static List<X509Certificate> authorities(FluxkeeperClient client) {
+        return client.session().authorities();
+    }
 
     /** Returns the client's single instance of the given type, creating it on first use. Recipes keep per-client state this way. */
     public static <T> T attachment(FluxkeeperClient client, Class<T> type, Supplier<T> initial) {

@@ -7,9 +7,9 @@ import io.fluxkeeper.core.znode.Account;
 import io.fluxkeeper.core.znode.PasswordHash;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.link.tls.KeyPin;
-import io.fluxkeeper.link.tls.PinnedLogin;
 import io.fluxkeeper.link.tls.Token;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
@@ -109,8 +109,8 @@ public final class UserAccounts {
     }
 
     /**
-     * Creates a token with which the user can authenticate instead of the password. If this client has connected with
-     * a secret or a token, the result also identifies the ensemble, as {@link FluxkeeperClientBuilder#token} requires.
+     * Creates a token with which the user can authenticate instead of the password. If the peer has presented a certificate
+     * from the ensemble's secret, the result also identifies the ensemble, as {@link FluxkeeperClientBuilder#token} requires.
      *
      * @param tokenName a label, such as the program that uses the token; an existing token of that name is revoked
      * @return the token, which cannot be retrieved again
@@ -147,10 +147,8 @@ public final class UserAccounts {
     }
 
     private String textOf(String name, String token) {
-        PinnedLogin login = client.session().options().pinnedLogin();
-        return login == null || login.authorities().isEmpty()
-                ? token
-                : new Token(name, token, KeyPin.of(login.authorities().getFirst())).text();
+        List<X509Certificate> authorities = client.session().authorities();
+        return authorities.isEmpty() ? token : new Token(name, token, KeyPin.of(authorities.getFirst())).text();
     }
 
     /** Revokes a token and closes the connections authenticated with it. Does nothing if there is no such token. */

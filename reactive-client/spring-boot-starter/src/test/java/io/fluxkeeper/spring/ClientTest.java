@@ -146,6 +146,7 @@ class ClientTest {
         "fluxkeeper.addresses=127.0.0.1:port, 127.0.0.1:port",
         "fluxkeeper.session-timeout=0, sessionTimeout",
         "fluxkeeper.username=shop, set both fluxkeeper.username and fluxkeeper.password",
+        "fluxkeeper.token=abc, the token must be the whole line",
         "fluxkeeper.tls.ca=missing.pem, missing.pem",
         "fluxkeeper.discovery.instance-port=0, 1 to 65535",
         "spring.config.import=fluxkeeper:config, such as fluxkeeper:/config/app",

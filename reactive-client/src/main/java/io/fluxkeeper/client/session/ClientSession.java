@@ -33,6 +33,8 @@ import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.link.tls.Secret;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -135,6 +137,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
     /** The {@link ClientCall#order} of the latest call. */
     private long lastOrder;
+
+    /** The certificates of the latest peer; empty without TLS. Written on the loop, read on any thread. */
+    private volatile List<X509Certificate> serverChain = List.of();
 
     private @Nullable Opening opening;
     private boolean closing;
@@ -440,6 +445,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         return options;
     }
 
+    /** Returns the CAs of the latest peer's secret, the current one first; empty if its connection showed none. */
+    public List<X509Certificate> authorities() {
+        return Secret.authoritiesIn(serverChain);
+    }
+
     @Override
     public ClientLoop loop() {
         return loop;
@@ -564,6 +574,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
             return;
         }
         link = attached;
+        serverChain = attached.serverChain();
         access.onAccepted();
         if (readOnly) {
             atLeast = null; // any stale state will do, also an older one than the last peer had

@@ -71,7 +71,7 @@ public final class Certificates {
     public static Authority newAuthority() {
         KeyPair keys = newKeys();
         // Each CA has another name, because clients look up an issuer by its name.
-        String name = "CN=Fluxkeeper CA " + HexFormat.of().toHexDigits(RANDOM.nextLong());
+        String name = Secret.CA_NAME + HexFormat.of().toHexDigits(RANDOM.nextLong());
         Party ca = new Party(new X500Principal(name), keys.getPublic());
         return new Authority(issue(ca, List.of(), ca, keys.getPrivate()), keys.getPrivate());
     }

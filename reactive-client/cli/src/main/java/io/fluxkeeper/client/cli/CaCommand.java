@@ -1,15 +1,12 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.link.tls.PinnedLogin;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "ca",
@@ -22,21 +19,19 @@ import picocli.CommandLine.Spec;
 final class CaCommand extends ServiceCommand {
     private static final Base64.Encoder PEM_LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-    @Spec
-    private @Nullable CommandSpec spec;
-
     @Override
     int run(BlockingClient service) throws InterruptedException {
         PinnedLogin login = environment().root().pinnedLogin();
-        if (login == null) {
-            throw new ParameterException(
-                    Objects.requireNonNull(spec).commandLine(),
-                    "only the secret or a token can vouch for the CA; pass --secret or --token-file");
+        List<X509Certificate> authorities = login == null || login.authorities().isEmpty()
+                ? ClientInternals.authorities(service.forReads())
+                : login.authorities();
+        if (authorities.isEmpty()) {
+            environment()
+                    .console()
+                    .printError("this connection has no certificate from a secret; pass --secret or --token-file");
+            return Cli.REFUSED;
         }
-        if (login.authorities().isEmpty()) {
-            service.forReads();
-        }
-        for (X509Certificate ca : login.authorities()) {
+        for (X509Certificate ca : authorities) {
             String pem = pem(ca);
             printLines(() -> pem.lines().toList(), () -> new JsonLine().put("certificate", pem));
         }

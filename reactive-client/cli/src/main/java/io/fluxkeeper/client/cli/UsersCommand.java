@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.UserAccounts;
+import io.fluxkeeper.core.znode.Users;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Spec;
             "",
             "Passwords are read from the terminal, or from standard input.",
             "Users authenticate with --auth user:NAME:PASSWORD or --auth user:NAME:TOKEN.",
-            "A token that was issued with --secret needs only --token-file or FLUXKEEPER_TOKEN."
+            "If the peers have a secret, a token needs only --token-file or FLUXKEEPER_TOKEN."
         })
 final class UsersCommand extends ServiceCommand {
     private static final List<String> HEADER = List.of("NAME", "PASSWORD", "TOKENS");
@@ -40,6 +41,14 @@ final class UsersCommand extends ServiceCommand {
             description = "Create the user without a password. The user can then"
                     + " authenticate only with a token. Only for 'users add'.")
     private boolean noPassword;
+
+    @Option(
+            names = "--with-token",
+            order = 4,
+            paramLabel = "PROGRAM",
+            description =
+                    "Create the user without a password, and print a token for this program. Only for 'users add'.")
+    private @Nullable String firstToken;
 
     @Option(
             names = "--remove",
@@ -85,8 +94,14 @@ final class UsersCommand extends ServiceCommand {
         if (noReplace && (remove || !action.equals("token"))) {
             throw usageError("--no-replace is allowed only when 'users token' creates a token");
         }
+        if (firstToken != null && (!action.equals("add") || Users.validateName(firstToken) != null)) {
+            throw usageError("--with-token is allowed only with 'users add', and takes the name of a program");
+        }
         if (action.isEmpty()) {
             list(service);
+        } else if (firstToken != null) {
+            service.awaitDone(service.forWrites().admin().users().add(words.get(1), null));
+            issueToken(words.get(1), firstToken, service);
         } else if (remove) {
             revokeToken(words.get(1), words.get(2), service);
         } else if (action.equals("token")) {

@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509TrustManager;
@@ -184,39 +184,23 @@ public final class PinnedLogin {
     /** Returns the credential for the peer that has presented this chain in a TLS handshake. */
     public Login loginAt(List<X509Certificate> chain) throws OtherCaException {
         List<Login> known = logins;
-        Login login = known.stream()
-                .filter(each -> each.ca.certifies(chain))
-                .findFirst()
-                .orElse(null);
-        if (login == null) {
-            if (tls.pinned()) {
-                throw new OtherCaException(known.getFirst());
-            }
-            return known.getFirst();
+        Optional<Login> login =
+                known.stream().filter(each -> each.ca.certifies(chain)).findFirst();
+        if (login.isEmpty() && tls.pinned()) {
+            throw new OtherCaException(known.getFirst());
         }
-        authorities = chain.stream()
-                .filter(each -> CertificateChains.isIssuedBy(each, each))
-                .sorted(Comparator.comparing(ca -> !CertificateChains.isIssuedBy(chain.getFirst(), ca)))
-                .toList();
-        return login;
+        return login.orElseGet(known::getFirst);
     }
 
-    /**
-     * Returns the ensemble's CAs, the current one first, as presented at the latest {@link #loginAt}. Before that, they
-     * are those of the secret, and a token has none.
-     */
+    /** Returns the CAs of a secret, as first read; empty for a token. */
     public List<X509Certificate> authorities() {
         return authorities;
     }
 
-    /** Does not call {@link #loginAt}, because at this stage the peer has not proved that the chain is its own. */
     private final class Verifier implements X509TrustManager {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            List<Login> known = logins;
-            if (known.stream().noneMatch(each -> each.ca.certifies(List.of(chain)))) {
-                throw new OtherCaException(known.getFirst());
-            }
+            Login _ = loginAt(List.of(chain));
         }
 
         @Override

@@ -15,6 +15,12 @@ import java.util.List;
  * @param authorities the current CA, followed by those that are being retired
  */
 public record Secret(List<Authority> authorities) {
+    /**
+     * Starts the name of a secret's CA. It marks a CA that certifies only one ensemble's peers, whose host names
+     * therefore need no verification.
+     */
+    public static final String CA_NAME = "CN=Fluxkeeper CA ";
+
     private static final String REMEDY = "; copy the whole file that 'fluxkeeper secret' printed";
 
     /** One CA of a secret. Its key is an EC key. */
@@ -62,15 +68,25 @@ public record Secret(List<Authority> authorities) {
             X509Certificate certificate = Pem.certificate(source, blocks.get(i).content());
             PrivateKey key = Pem.key(source, blocks.get(i + 1).content());
             if (!(key instanceof ECPrivateKey)
-                    || certificate.getBasicConstraints() < 0
-                    || !CertificateChains.isIssuedBy(certificate, certificate)
+                    || !isAuthority(certificate)
                     || !CertificateChains.keyMatches(key, certificate.getPublicKey())) {
                 throw new TlsFileException(
-                        source, "is damaged, or is not a self-signed CA certificate with its EC key" + REMEDY, null);
+                        source, "is damaged, or is a certificate and key of another kind" + REMEDY, null);
             }
             authorities.add(new Authority(certificate, key));
         }
         return new Secret(authorities);
+    }
+
+    /** Returns the CAs in the chain of a verified peer, the current one first; empty if the chain is not from a secret. */
+    public static List<X509Certificate> authoritiesIn(List<X509Certificate> chain) {
+        List<X509Certificate> found = chain.stream().filter(Secret::isAuthority).toList();
+        return !found.isEmpty() && CertificateChains.isIssuedBy(chain.getFirst(), found.getFirst()) ? found : List.of();
+    }
+
+    private static boolean isAuthority(X509Certificate certificate) {
+        return certificate.getSubjectX500Principal().getName().startsWith(CA_NAME)
+                && CertificateChains.isIssuedBy(certificate, certificate);
     }
 
     private static int occurrences(String text, String marker) {
