@@ -146,7 +146,7 @@ final class PackagedPeer {
     }
 
     private void awaitReady() {
-        assertThat(process.awaitLine(line -> line.contains(": clients at ")))
+        assertThat(process.awaitLine(line -> line.contains(", data in ")))
                 .contains(relocate("clients at 0.0.0.0:7400"));
         Installation.await().untilAsserted(() -> assertThat(http("/readyz")).startsWith("HTTP/1.1 200"));
     }
