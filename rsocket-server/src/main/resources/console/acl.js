@@ -1,7 +1,9 @@
 // The ACL editor. Saving succeeds only if the ACL's version has not changed since editing began.
 
-import { change, CONFLICT, ifUnchanged } from "./peer.js";
+import { chooseDialog } from "./dialog.js";
+import { change, CHOICE_REQUIRED, CONFLICT, ifUnchanged } from "./peer.js";
 import { $, button, createElement, escapeInvisible, reporting } from "./text.js";
+import { counted } from "./units.js";
 
 const PERMISSIONS = { c: "create", d: "delete", r: "read", w: "write", a: "admin" };
 
@@ -87,12 +89,44 @@ async function save() {
   }
   const known = base;
   const sent = edits;
-  const { stat } = await change("PUT", "acl", { ...ifUnchanged(known), version: known.stat.aversion }, entries.join("\n")).catch(error => {
+  const put = more => change("PUT", "acl", { ...ifUnchanged(known), version: known.stat.aversion, ...more }, entries.join("\n"));
+  const saved = await put().catch(error => (error.status === CHOICE_REQUIRED ? saveAsChosen(put, error) : Promise.reject(error))).catch(error => {
     throw error.status === CONFLICT ? new Error("The ACL has changed meanwhile. Click Discard to load the current ACL.") : error;
   });
-  if (base === known && edits === sent) {
+  if (saved === null) {
+    return;
+  }
+  const { stat } = saved;
+  if (base === known) {
+    base = { ...known, stat }; // later edits stay in the form, and build on the saved ACL
+  }
+  await saveDescendants(put, saved);
+  if (base?.stat === stat && edits === sent) {
     discard();
-  } else if (base === known) {
-    base = { ...known, stat }; // the later edits stay in the form, and build on the saved ACL
+  }
+}
+
+/** Asks whether the descendants change too. Resolves to null if the user cancels. */
+async function saveAsChosen(put, { message }) {
+  const recursive = await chooseDialog(message.slice(0, message.lastIndexOf(";")) + ". Where should the new ACL apply?", "Save ACL", [
+    ["1", "To this znode and everything below it"],
+    ["0", "To this znode alone"],
+  ]);
+  return recursive === null ? null : put({ recursive });
+}
+
+/** Continues a recursive save, one batch per request. */
+async function saveDescendants(put, { path, changed, next }) {
+  try {
+    while (next) {
+      $("progress").textContent = escapeInvisible(`Setting the ACL below ${path}: ${counted(changed, "znode")} …`);
+      const batch = await put({ recursive: 1, after: next });
+      changed += batch.changed;
+      next = batch.next;
+    }
+  } catch (error) {
+    throw new Error(`Some znodes below ${path} still have their old ACL; save again. ${error.message}`);
+  } finally {
+    $("progress").textContent = "";
   }
 }

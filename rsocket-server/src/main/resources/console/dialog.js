@@ -36,3 +36,13 @@ export async function promptDialog(question, confirmLabel, attributes) {
   field.remove();
   return confirmed ? field.value : null;
 }
+
+/** Asks for one of the `[value, label]` choices, none of which is preselected. Resolves to null if the user cancels. */
+export async function chooseDialog(question, confirmLabel, choices) {
+  const field = createElement("div", choices.map(([value, label]) =>
+    createElement("label", [createElement("input", null, { type: "radio", name: "choice", required: "", value }), label], { class: "check" })),
+  { role: "radiogroup", "aria-labelledby": "question-text" });
+  const confirmed = await confirmDialog(question, confirmLabel, field, { destructive: false });
+  field.remove();
+  return confirmed ? field.querySelector(":checked").value : null;
+}

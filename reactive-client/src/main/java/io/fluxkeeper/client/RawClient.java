@@ -173,12 +173,27 @@ public final class RawClient {
 
     /**
      * Reads the ACL (null if access is unrestricted) and the stat, whose {@code aversion} is the ACL's version. Digests
-     * are hidden from clients that may not change the ACL.
+     * are hidden from clients that may not change the ACL. The reply also says whether the znode is a container or has a TTL.
      */
     public Mono<ServerReply.Access> acl(String path) {
         return root.checked(() -> {
             ZnodePath znode = root.resolve(path);
             return session.read(Routes.ACL_GET, Freshness.local(), stamp -> new ClientRequest.GetAcl(znode, stamp));
+        });
+    }
+
+    /**
+     * Fails with {@code INVALID_ACL} if an ACL for this path names a user who does not exist, or has a digest that looks mistyped. Emits the
+     * ACL as it would be stored, and changes nothing.
+     */
+    public Mono<List<Acl>> checkAcl(String path, List<Acl> acl) {
+        return root.checked(() -> {
+            ClientRequest.CheckAcl check = new ClientRequest.CheckAcl(root.resolve(path), acl, ReadStamp.NONE);
+            return session.read(
+                            Routes.ACL_CHECK,
+                            Freshness.linearizable(),
+                            stamp -> new ClientRequest.CheckAcl(check.path(), check.acl(), stamp))
+                    .map(ServerReply.AclChecked::acl);
         });
     }
 

@@ -29,7 +29,7 @@ record StateInspector(ReplicaContext context, Attachments attachments, Watches s
     @Override
     public @Nullable ZnodeInfo znode(String path) {
         Znode znode = context.state.tree().get(path);
-        return znode == null ? null : new ZnodeInfo(znode.stat(), znode.isContainer(), znode.ttlMillis());
+        return znode == null ? null : new ZnodeInfo(znode.stat(), znode.isContainer(), znode.ttlMillis(), znode.acl());
     }
 
     @Override

@@ -232,7 +232,8 @@ public final class StateMachine {
      */
     public ServerReply read(ClientRequest.ReadRequest request, int replyBytesMax, List<Identity> identities) {
         ZnodePath path = request.subject();
-        if (!tree.hasAcls() && (path == null || !Users.isWithin(path.value()))) {
+        if (!tree.hasAcls()
+                && (path == null ? !(request instanceof ClientRequest.CheckAcl) : !Users.isWithin(path.value()))) {
             return request.readBy(reader, replyBytesMax);
         }
         ServerReply denied = path == null ? null : checkRead(path, request.permission(), identities);
@@ -287,7 +288,15 @@ public final class StateMachine {
         @Override
         public ServerReply onGetAcl(ClientRequest.GetAcl request, int bytesMax) {
             Znode znode = visibleZnode(request.path());
-            return znode == null ? missing(request.path()) : new ServerReply.Access(applied, znode.acl(), znode.stat());
+            return znode == null
+                    ? missing(request.path())
+                    : new ServerReply.Access(
+                            applied, znode.acl(), znode.stat(), znode.isContainer(), znode.ttlMillis());
+        }
+
+        @Override
+        public ServerReply onCheckAcl(ClientRequest.CheckAcl request) {
+            return new AclCheck(StateMachine.this, request, EffectiveIdentities.of(readerIdentities, tree)).reply();
         }
 
         @Override
@@ -354,7 +363,11 @@ public final class StateMachine {
         return acl == null || AccessRules.allow(acl, Acl.ADMIN, EffectiveIdentities.of(identities, tree))
                 ? access
                 : new ServerReply.Access(
-                        access.zxid(), acl.stream().map(Acl::withoutSecret).toList(), access.stat());
+                        access.zxid(),
+                        acl.stream().map(Acl::withoutSecret).toList(),
+                        access.stat(),
+                        access.container(),
+                        access.ttlMillis());
     }
 
     /**

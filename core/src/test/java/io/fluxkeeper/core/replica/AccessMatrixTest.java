@@ -52,6 +52,7 @@ class AccessMatrixTest {
 
     /** Requests that no ACL governs: they name no znode, are for operators, or are served only while ACLs are not enforced. */
     private static final Set<Class<?>> WITHOUT_LISTS = Set.of(
+            ClientRequest.CheckAcl.class, // any ancestor's ACL suffices; AclCommandsTest covers that
             ClientRequest.Heartbeat.class,
             ClientRequest.CloseSession.class,
             ClientRequest.Sync.class,

@@ -254,7 +254,7 @@ final class NaivePeer {
         boolean whole = row.acl == null || reader.may(row.acl, Acl.ADMIN);
         List<Acl> acl =
                 whole ? row.acl : row.acl.stream().map(NaivePeer::withoutHash).toList();
-        return new ServerReply.Access(applied, acl, tree.stat(path));
+        return new ServerReply.Access(applied, acl, tree.stat(path), row.container, row.ttl == 0 ? null : row.ttl);
     }
 
     /** For the root, counts all znodes; elsewhere, only those that the client could find by listing. */

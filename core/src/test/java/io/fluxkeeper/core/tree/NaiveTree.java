@@ -107,7 +107,7 @@ public final class NaiveTree {
         public boolean container;
 
         /** The TTL in milliseconds; 0 for none. */
-        long ttl;
+        public long ttl;
 
         int aversion;
         public @Nullable List<Acl> acl;

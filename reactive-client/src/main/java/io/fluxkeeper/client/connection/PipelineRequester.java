@@ -51,10 +51,10 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     /**
      * Routes that bypass the pipeline although they have a compact encoding, because they are too rare to gain from
      * batching. {@code znode.children} must also be cancellable, because the peer may keep a point-in-time
-     * view for the listing.
+     * view for the listing. The compact reply of {@code acl.get} lacks the znode's kind.
      */
-    private static final Set<Routes.Route<?, ?>> SEPARATE =
-            Set.of(Routes.SESSION_HEARTBEAT, Routes.SESSION_CLOSE, Routes.ZNODE_CHILDREN, Routes.ZNODE_UNPIN);
+    private static final Set<Routes.Route<?, ?>> SEPARATE = Set.of(
+            Routes.SESSION_HEARTBEAT, Routes.SESSION_CLOSE, Routes.ZNODE_CHILDREN, Routes.ZNODE_UNPIN, Routes.ACL_GET);
 
     /** The routes that use the pipeline, mapped to their encoded tags. */
     private static final Map<String, byte[]> TAGS = CompactCodec.FIXED.stream()

@@ -110,10 +110,10 @@ public record Context(String name, SortedMap<String, String> values) {
     /** Returns an error message, or null if the value is valid. The message never echoes a possible password. */
     public static @Nullable String validate(String key, String value) {
         if (key.equals(AUTH)) {
-            String name = value.startsWith(USER) ? value.substring(USER.length()) : value;
+            String name = value.replaceFirst("^(user|digest):", "");
             return name.isEmpty() || name.indexOf(':') >= 0
-                    ? AUTH + " must be NAME or user:NAME; supply the password with " + PASSWORD_FILE + " or "
-                            + PASSWORD_VARIABLE
+                    ? AUTH + " must be NAME or user:NAME, or digest:NAME; supply the password with " + PASSWORD_FILE
+                            + " or " + PASSWORD_VARIABLE
                     : null;
         }
         return key.equals("tls") && !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")

@@ -50,6 +50,7 @@ class RootPathResponsesTest {
             ServerReply.Measured.class,
             ServerReply.Load.class, // describes all clients of a peer, so its paths stay absolute
             ServerReply.HandedOver.class,
+            ServerReply.AclChecked.class,
             ServerReply.Relayed.class,
             OperationResult.DataSet.class,
             OperationResult.Deleted.class,

@@ -161,7 +161,6 @@ class PipelineRequesterTest {
         }
         assertThat(together)
                 .containsExactly(
-                        "acl.get",
                         "acl.set",
                         "subtree.delete",
                         "znode.create",

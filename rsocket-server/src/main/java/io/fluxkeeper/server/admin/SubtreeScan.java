@@ -2,7 +2,9 @@ package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.core.replica.contract.ReplicaInspector;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
@@ -36,9 +38,24 @@ record SubtreeScan(AdminQuery adminQuery, String top, int depth) {
     }
 
     private Mono<Optional<String>> visitSlice(String after, Consumer<String> visitor) {
-        return adminQuery.inspect(replica -> slice(replica, after)).map(slice -> {
+        return select(after, (replica, path) -> true).map(slice -> {
             slice.paths().forEach(visitor);
             return slice.next();
+        });
+    }
+
+    /** @param next the path after which to continue; absent at the end of the subtree */
+    record Slice(List<String> paths, Optional<String> next) {}
+
+    /** Reads one batch of paths, and keeps those that pass the filter. The filter runs on the replica thread. */
+    Mono<Slice> select(String after, BiPredicate<ReplicaInspector, String> filter) {
+        return adminQuery.inspect(replica -> {
+            PathPage page = slice(replica, after);
+            return new Slice(
+                    page.paths().stream()
+                            .filter(path -> filter.test(replica, path))
+                            .toList(),
+                    page.next());
         });
     }
 

@@ -15,6 +15,7 @@ import io.fluxkeeper.server.front.RequestOutcomes;
 import io.fluxkeeper.server.load.LoadRequest;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,7 +195,8 @@ final class ClientRequestProcessor {
             return RequestRejectedException.reply(ErrorCode.TOO_BUSY, noMemory);
         }
         if (pending.request instanceof ClientRequest.Authenticate authenticate) {
-            if (authenticate.scheme().equals(Users.SCHEME)) {
+            if (authenticate.scheme().equals(Users.SCHEME)
+                    || authenticate.scheme().equals(Users.PASSWORD_SCHEME)) {
                 return authenticateUser(pending, authenticate);
             }
             if (!connection.identities.authenticate(authenticate.scheme(), authenticate.proof())) {
@@ -255,7 +257,7 @@ final class ClientRequestProcessor {
         }
         authenticating = true;
         unanswered++;
-        listener.front().users().authenticate(client, authenticate.proof(), why -> {
+        Consumer<ServerReply.@Nullable Refused> then = why -> {
             authenticating = false;
             unanswered--;
             ServerReply.Refused refused = why == null
@@ -264,7 +266,12 @@ final class ClientRequestProcessor {
             if (refused != null) {
                 pending.refused(refused);
             }
-        });
+        };
+        if (authenticate.scheme().equals(Users.SCHEME)) {
+            listener.front().users().authenticate(client, authenticate.proof(), then);
+        } else {
+            new PasswordLogin(listener.front(), client, authenticate.proof(), then).begin();
+        }
         return null;
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.backup.BackupReader;
 import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.link.file.OwnerOnly;
 import io.fluxkeeper.server.admin.AdminListener;
 import io.fluxkeeper.server.admin.BackupPage;
 import io.fluxkeeper.server.migration.AtomicNewFile;
@@ -95,6 +96,7 @@ final class BackupCommand extends Tool {
                 && Files.readSymbolicLink(descriptor).toString().matches("/dev/(pts/|tty).*")) {
             throw new UsageException("a backup is binary: redirect standard output, or name a file");
         }
+        OwnerOnly.restrictStandardOutput();
         fetch(body -> new BackupReader(new BufferedInputStream(new CopyingInput(body, out), BackupFile.BUFFER_BYTES))
                 .read(chunk -> {}));
     }

@@ -8,16 +8,17 @@ import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
-import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.AclFormat;
+import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.link.file.OwnerOnly;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,6 +46,7 @@ final class ExtractCommand extends Tool {
     private String top = "/";
 
     private boolean found;
+    private boolean anyClosed;
 
     @Override
     public void run(TerminalOutput out) throws IOException {
@@ -53,9 +55,15 @@ final class ExtractCommand extends Tool {
         try (BackupBlobs values = new BackupBlobs()) {
             backup.read(
                     chunk -> { // the first pass verifies the whole file before any output
-                        znodesOf(chunk, subtree).values().forEach(values::select);
+                        for (Znode znode : znodesOf(chunk, subtree).values()) {
+                            values.select(znode);
+                            anyClosed |= !AccessRules.isWorldReadable(znode.acl());
+                        }
                         values.accept(chunk);
                     });
+            if (anyClosed) {
+                OwnerOnly.restrictStandardOutput();
+            }
             backup.read(chunk -> print(znodesOf(chunk, subtree), values, out));
         }
         if (!found) {
@@ -99,8 +107,12 @@ final class ExtractCommand extends Tool {
         if (znode.creates() > znode.numChildren()) {
             line.put("sequence", znode.creates());
         }
-        List<Acl> acl = znode.acl();
-        return acl == null ? line : line.put("acl", AclFormat.format(acl));
+        if (znode.isContainer()) {
+            line.put("container", true);
+        } else if (znode.ttlMillis() != null) {
+            line.put("ttlMillis", znode.ttlMillis());
+        }
+        return line.put("acl", AclFormat.format(Acls.explicit(znode.acl())));
     }
 
     private static boolean isText(byte[] data) {

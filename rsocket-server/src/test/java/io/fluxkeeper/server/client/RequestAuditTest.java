@@ -45,6 +45,7 @@ class RequestAuditTest {
                         Routes.ZNODE_MULTI_READ,
                         Routes.ZNODE_LIST,
                         Routes.ACL_GET,
+                        Routes.ACL_CHECK,
                         Routes.WHO_AM_I,
                         Routes.WATCH,
                         Routes.OBSERVE,

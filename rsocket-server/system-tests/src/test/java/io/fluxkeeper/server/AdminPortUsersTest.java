@@ -160,7 +160,7 @@ class AdminPortUsersTest {
     }
 
     @Test
-    void anAclForAMistypedUserGetsAWarning() {
+    void anAclForAMistypedUserIsRefused() {
         CommandLines commands = new CommandLines(server.clientAddress().toString());
         String token = "--token-file=" + directory.resolve("operator.token");
 
@@ -179,10 +179,9 @@ class AdminPortUsersTest {
         String good = "digest:super:D/InIHSb7yEEbrWz8b9l71RjZJU=:r,x509:CN=a,O=b:r";
 
         assertThat(commands.run(token, "create", "--acl", good, "/doubt").err()).doesNotContain("warning");
-        assertThat(commands.run(token, "setacl", "/doubt", "digest:anna:secret:r,x509:CN=a, O=b:r,x509:carl:r")
+        assertThat(commands.run(token, "setacl", "/doubt", "x509:CN=a, O=b:r,x509:carl:r")
                         .err())
-                .contains("digest:anna", "written as CN=a,O=b", "carl is not")
-                .doesNotContain("secret");
+                .contains("written as CN=a,O=b", "carl is not");
         commands.run(token, "settings", "enforceAcls=0");
         assertThat(commands.run(token, "setacl", "/doubt", good).err()).contains("does not enforce ACLs");
         commands.run(token, "settings", "enforceAcls=1");

@@ -409,6 +409,28 @@ class ConsoleRoutesTest {
     }
 
     @Test
+    void anAclThatLeavesDescendantsMoreOpenNeedsAChoiceAndMayNotNameAMissingUser() throws Exception {
+        String closed = "ip:10.0.0.1:cdrwa";
+        done("POST", "/znode?path=/team/db/password&parents=1", "secret");
+        HttpResponse<String> typo = send("PUT", "/acl?path=/team&recursive=1", BodyPublishers.ofString("user:ana:r"));
+        assertThat(typo.statusCode()).isEqualTo(400);
+        assertThat(typo.body()).contains("there is no user ana");
+
+        HttpResponse<String> undecided = send("PUT", "/acl?path=/team", BodyPublishers.ofString(closed));
+        assertThat(undecided.statusCode()).isEqualTo(428);
+        assertThat(undecided.body()).contains("/team/db would stay more open");
+
+        done("PUT", "/acl?path=/team&recursive=0", closed);
+        assertThat(done("GET", "/acl?path=/team/db", null).at("/acl/0").asText())
+                .isEqualTo("world:anyone:cdrwa");
+        assertThat(done("PUT", "/acl?path=/team&recursive=1", closed).toString())
+                .contains("\"changed\":2,\"next\":null");
+        assertThat(done("GET", "/acl?path=/team/db/password", null).at("/acl/0").asText())
+                .isEqualTo(closed);
+        done("PUT", "/acl?path=/team", closed + ",ip:10.0.0.2:r");
+    }
+
+    @Test
     void userGetsAPasswordAndIsListedWithoutItsHash() throws Exception {
         assertThat(done("GET", "/users", null).get("items")).isEmpty();
         done("POST", "/users/carl", "");

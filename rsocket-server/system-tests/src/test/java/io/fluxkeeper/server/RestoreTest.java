@@ -175,15 +175,15 @@ class RestoreTest {
     @Test
     void oneSubtreeIsExtracted() throws Exception {
         assertThat(tool("extract", backups.resolve("zab"), "/app")).isEqualTo("""
-                {"path":"/app","data":"ü\\n"}
-                {"path":"/app/binary","dataBase64":"AP8H"}
+                {"path":"/app","data":"ü\\n","acl":"world:anyone:cdrwa"}
+                {"path":"/app/binary","dataBase64":"AP8H","acl":"world:anyone:cdrwa"}
                 {"path":"/app/read","data":null,"acl":"world:anyone:r"}
                 """);
         assertThat(tool("extract", backups.resolve("zab"), "/apple"))
                 .isEqualTo("""
-                {"path":"/apple","data":null}
-                {"path":"/apple/a","data":"%s"}
-                {"path":"/apple/b","data":"%s"}
+                {"path":"/apple","data":null,"acl":"world:anyone:cdrwa"}
+                {"path":"/apple/a","data":"%s","acl":"world:anyone:cdrwa"}
+                {"path":"/apple/b","data":"%s","acl":"world:anyone:cdrwa"}
                 """.formatted("a".repeat(700), "b".repeat(600)));
         assertThatThrownBy(() -> tool("extract", backups.resolve("zab"), "/ap"))
                 .hasMessageContaining("nothing to extract at /ap");

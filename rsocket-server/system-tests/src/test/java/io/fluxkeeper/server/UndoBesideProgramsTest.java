@@ -182,7 +182,7 @@ class UndoBesideProgramsTest {
     void theCommandThatARecursiveDeletePrintsKeepsNewerWork() {
         fill("/halted", 1_100, "");
         put("/halted/0/closed", "");
-        run(0, "--auth=anna:secret setacl /halted/0 auth::cdrwa");
+        run(0, "--auth=anna:secret setacl --only /halted/0 auth::cdrwa");
         String printed = run(1, "delete -r /halted")
                 .lines()
                 .filter(line -> line.contains("to undo this"))
@@ -456,7 +456,7 @@ class UndoBesideProgramsTest {
     @Test
     void aChildThatWasOpenBelowAClosedParentComesBackOpen() {
         long then = put("/ajar/child", "public");
-        run(0, "--auth=anna:secret setacl /ajar auth::cdrwa");
+        run(0, "--auth=anna:secret setacl --only /ajar auth::cdrwa");
         run(0, "--auth=anna:secret delete /ajar/child");
 
         run(1, "--auth=anna:secret revert /ajar --yes --to " + then);

@@ -384,6 +384,11 @@ public sealed interface ClientRequest {
         R onListChildren(ListChildren request, int bytesMax);
 
         R onListOwned(ListOwned request, int bytesMax);
+
+        /** Has a default, so that visitors written for earlier releases still compile. */
+        default R onCheckAcl(CheckAcl request) {
+            throw new UnsupportedOperationException("this visitor does not handle acl.check");
+        }
     }
 
     /**
@@ -486,6 +491,30 @@ public sealed interface ClientRequest {
         @Override
         public ZnodePath subject() {
             return path;
+        }
+    }
+
+    /**
+     * {@code acl.check}: fails if an ACL for this path names a user who does not exist, or has a digest that looks mistyped. The znode need
+     * not exist.
+     */
+    record CheckAcl(ZnodePath path, List<Acl> acl, ReadStamp stamp) implements ReadRequest {
+        public CheckAcl {
+            require(acl, "acl");
+            acl = List.copyOf(acl);
+            new Operation.SetAcl(path, acl, Operation.ANY_VERSION); // validates the path and the ACL's size
+            stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
+        }
+
+        /** No single znode governs this read: the permission may come from any ancestor. */
+        @Override
+        public @Nullable ZnodePath subject() {
+            return null;
+        }
+
+        @Override
+        public <R> R readBy(Reader<R> reader, int bytesMax) {
+            return reader.onCheckAcl(this);
         }
     }
 

@@ -77,6 +77,8 @@ public final class Routes {
             response("znode.sync", ClientRequest.Sync.class, ServerReply.Synced.class);
     public static final Route<ClientRequest.GetAcl, ServerReply.Access> ACL_GET =
             response("acl.get", ClientRequest.GetAcl.class, ServerReply.Access.class);
+    public static final Route<ClientRequest.CheckAcl, ServerReply.AclChecked> ACL_CHECK =
+            response("acl.check", ClientRequest.CheckAcl.class, ServerReply.AclChecked.class);
     public static final Route<ClientRequest.SetAcl, ServerReply.AclSet> ACL_SET =
             response("acl.set", ClientRequest.SetAcl.class, ServerReply.AclSet.class);
     public static final Route<ClientRequest.DeleteSubtree, ServerReply.SubtreeDeleted> SUBTREE_DELETE =
@@ -138,6 +140,7 @@ public final class Routes {
             SUBTREE_PAST,
             ACL_GET,
             ACL_SET,
+            ACL_CHECK,
             SUBTREE_DELETE,
             AUTHENTICATE,
             WHO_AM_I,

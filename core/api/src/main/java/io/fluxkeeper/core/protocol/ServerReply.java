@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -317,10 +318,29 @@ public sealed interface ServerReply {
     }
 
     /** @param acl null means open to all */
-    record Access(Zxid zxid, @Nullable List<Acl> acl, Stat stat) implements ForZooKeeper {
+    record Access(
+            Zxid zxid,
+            @Nullable List<Acl> acl,
+            Stat stat,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean container,
+            @Nullable Long ttlMillis)
+            implements ForZooKeeper {
+        /** The compact encoding and ZooKeeper's protocol do not carry the znode's kind. */
+        public Access(Zxid zxid, @Nullable List<Acl> acl, Stat stat) {
+            this(zxid, acl, stat, false, null);
+        }
+
         @Override
         public long readBytes() {
             return new ReadResult.Access(acl, stat).bytes();
+        }
+    }
+
+    /** @param acl the checked ACL, with the client's identities in place of {@code auth} entries */
+    record AclChecked(Zxid zxid, List<Acl> acl) implements ServerReply {
+        @Override
+        public long readBytes() {
+            return 0;
         }
     }
 

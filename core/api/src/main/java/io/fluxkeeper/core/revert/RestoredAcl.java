@@ -1,10 +1,14 @@
 package io.fluxkeeper.core.revert;
 
+import static io.fluxkeeper.core.znode.Acls.explicit;
+import static io.fluxkeeper.core.znode.Acls.isWithin;
+
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,17 +37,12 @@ final class RestoredAcl {
                 .orElse(null);
     }
 
-    /** Returns the ACL with an explicit entry for a znode that is open to all. */
-    static List<Acl> explicit(@Nullable List<Acl> acl) {
-        return acl == null || acl.isEmpty() ? OPEN : acl;
-    }
-
     /** Whether both have the same entries, in any order. */
     static boolean isSame(@Nullable List<Acl> acl, @Nullable List<Acl> other) {
         return Set.copyOf(explicit(acl)).equals(Set.copyOf(explicit(other)));
     }
 
-    /** The inverse of {@link #explicit}, for a change of the ACL. A create must name the open ACL, or it would inherit. */
+    /** The inverse of {@link Acls#explicit}, for a change of the ACL. A create must name the open ACL, or it would inherit. */
     static @Nullable List<Acl> forRequest(List<Acl> acl) {
         return acl.equals(OPEN) ? null : acl;
     }
@@ -69,20 +68,5 @@ final class RestoredAcl {
     /** Whether the ACL has password digests, which a client without the ADMIN permission sees only masked. */
     static boolean hasDigests(List<Acl> acl) {
         return acl.stream().anyMatch(entry -> entry.identity().scheme().equals("digest"));
-    }
-
-    /** Whether the other ACL grants everything that this one does. */
-    static boolean isWithin(List<Acl> acl, List<Acl> other) {
-        return acl.stream().allMatch(entry -> (entry.permissions() & ~granted(other, entry.identity())) == 0);
-    }
-
-    private static int granted(List<Acl> acl, Identity identity) {
-        int permissions = 0;
-        for (Acl entry : acl) {
-            if (entry.identity().equals(identity) || entry.identity().equals(Identity.ANYONE)) {
-                permissions |= entry.permissions();
-            }
-        }
-        return permissions;
     }
 }

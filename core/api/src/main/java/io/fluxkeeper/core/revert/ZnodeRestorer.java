@@ -9,6 +9,7 @@ import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
@@ -152,7 +153,7 @@ final class ZnodeRestorer {
                     (node.hasSequentialName() ? "its sequential name is in use again" : "it was created again")
                             + ", with " + String.join(" and ", differences),
                     true,
-                    !RestoredAcl.explicit(then.acl()).equals(RestoredAcl.strictest(node.entry, then))));
+                    !Acls.explicit(then.acl()).equals(RestoredAcl.strictest(node.entry, then))));
         }
         raiseOnlyCounter(node, then, now);
     }
@@ -242,7 +243,7 @@ final class ZnodeRestorer {
         boolean setsAcl = !RestoredAcl.isSame(now.acl(), acl);
         if (setsAcl) {
             // The other writes need permissions, so an ACL that only adds some comes first, and any other comes last.
-            int position = RestoredAcl.isWithin(RestoredAcl.explicit(now.acl()), acl) ? 0 : operations.size();
+            int position = Acls.isWithin(Acls.explicit(now.acl()), acl) ? 0 : operations.size();
             operations.add(
                     position,
                     new Operation.SetAcl(
@@ -256,7 +257,7 @@ final class ZnodeRestorer {
     }
 
     private List<Acl> aclFor(PastEntry entry, PastZnode then) {
-        List<Acl> old = RestoredAcl.explicit(then.acl());
+        List<Acl> old = Acls.explicit(then.acl());
         List<Acl> acl = options.reopen() ? old : RestoredAcl.strictest(entry, then);
         if (acl == null) {
             // Keeping the new ACL is no safe choice either: it may be the accident that has exposed the znode.

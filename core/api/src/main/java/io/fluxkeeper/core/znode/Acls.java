@@ -12,9 +12,44 @@ public final class Acls {
      * A placeholder scheme. When a client sets an ACL, an {@code auth} entry is replaced by one entry for each of the
      * client's authenticated identities.
      */
-    private static final String AUTH = "auth";
+    public static final String AUTH = "auth";
+
+    private static final String DIGEST = "digest";
 
     private Acls() {}
+
+    /** Returns the ACL with an explicit entry for a znode that is open to all. */
+    public static List<Acl> explicit(@Nullable List<Acl> acl) {
+        return acl == null || acl.isEmpty() ? List.of(Acl.OPEN) : acl;
+    }
+
+    /** Whether the other ACL grants everything that this one does. */
+    public static boolean isWithin(List<Acl> acl, List<Acl> other) {
+        return acl.stream().allMatch(entry -> (entry.permissions() & ~granted(other, entry.identity())) == 0);
+    }
+
+    /** Returns the permissions that the ACL grants to this identity, or to everybody. */
+    public static int granted(List<Acl> acl, Identity identity) {
+        int permissions = 0;
+        for (Acl entry : acl) {
+            if (entry.identity().equals(identity) || entry.identity().equals(Identity.ANYONE)) {
+                permissions |= entry.permissions();
+            }
+        }
+        return permissions;
+    }
+
+    /** Whether the service has hidden password hashes in this ACL, so that a copy of it would lock their owners out. */
+    public static boolean isMasked(List<Acl> acl) {
+        return acl.stream()
+                .map(Acl::identity)
+                .anyMatch(who -> who.scheme().equals(DIGEST) && who.id().endsWith(":x"));
+    }
+
+    /** Returns the name in a {@code digest} identity; null for any other scheme. */
+    public static @Nullable String digestName(Identity identity) {
+        return identity.scheme().equals(DIGEST) ? identity.id().split(":", 2)[0] : null;
+    }
 
     /**
      * Returns an error message, or null if the ACL is valid.
@@ -39,8 +74,7 @@ public final class Acls {
         return switch (identity.scheme()) {
             case "world" ->
                 identity.equals(Identity.ANYONE) ? null : "the id for scheme 'world' must be 'anyone', not " + id;
-            case "digest" ->
-                id.matches("[^:]*:[^:]+") ? null : "the id for scheme 'digest' must be NAME:HASH, not " + id;
+            case DIGEST -> id.matches("[^:]*:[^:]+") ? null : "the id for scheme 'digest' must be NAME:HASH, not " + id;
             case "ip" ->
                 AccessRules.isNetwork(id)
                         ? null
@@ -71,12 +105,19 @@ public final class Acls {
         return new ArrayList<>(resolved);
     }
 
-    /** Returns the identities that {@code auth} expands to. IP addresses are excluded: they identify no user. */
+    /**
+     * Returns the identities that {@code auth} expands to. IP addresses are excluded: they identify no user. So is a digest with the name
+     * of the client's user, which would keep working after that user's password has changed.
+     */
     private static List<Identity> authenticated(List<Identity> identities) {
         return identities.stream()
                 .filter(identity -> !identity.equals(Identity.ANYONE)
                         && !identity.equals(Identity.SUPER)
                         && !identity.scheme().equals("ip"))
+                .filter(identity -> {
+                    String name = digestName(identity);
+                    return name == null || !identities.contains(new Identity(Users.SCHEME, name));
+                })
                 .toList();
     }
 }

@@ -14,6 +14,12 @@ public final class Users {
     /** The scheme of user identities. */
     public static final String SCHEME = "user";
 
+    /**
+     * An authentication scheme for people who type {@code NAME:PASSWORD}. It gives that {@code digest} identity. If a user has the name, it
+     * also logs in as that user, and so fails for a wrong password.
+     */
+    public static final String PASSWORD_SCHEME = "password";
+
     /** An identity that no client can authenticate as. */
     private static final Identity NOBODY = new Identity("super", "users");
 

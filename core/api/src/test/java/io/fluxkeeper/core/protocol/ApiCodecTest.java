@@ -124,6 +124,7 @@ class ApiCodecTest {
                 new ClientRequest.GetPast(PATH, PointInTime.ofEpochMillis(Long.MAX_VALUE), 0, false, null, 0, 0, FRESH),
                 new ClientRequest.ListOwned(PATH, FRESH),
                 new ClientRequest.ListOwned(null, FRESH),
+                new ClientRequest.CheckAcl(PATH, ACL, FRESH),
                 new ClientRequest.Exists(PATH, new ReadStamp(SESSION, 9, ZXID, true)),
                 new ClientRequest.Sync(FRESH),
                 new ClientRequest.Watch(
@@ -252,6 +253,7 @@ class ApiCodecTest {
                 new ServerReply.Chosen(ZXID, true, List.of(new OperationResult.DataSet(STAT))),
                 new ServerReply.Access(ZXID, ACL, STAT),
                 new ServerReply.Access(ZXID, null, STAT),
+                new ServerReply.AclChecked(ZXID, ACL),
                 new ServerReply.WhoIs(ZXID, List.of(Identity.ANYONE)),
                 new ServerReply.Status(
                         ZXID, new PeerId(1), "LEADING", 4, new PeerId(255), true, ZXID, 1, 2, 3, 4, "0.1", "all well"),

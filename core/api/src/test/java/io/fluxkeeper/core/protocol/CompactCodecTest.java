@@ -67,6 +67,7 @@ class CompactCodecTest {
                 .containsExactlyInAnyOrder(
                         Routes.SESSION_OPEN,
                         Routes.SESSION_ZNODES,
+                        Routes.ACL_CHECK,
                         Routes.ZNODE_HISTORY,
                         Routes.SUBTREE_PAST,
                         Routes.AUTHENTICATE,

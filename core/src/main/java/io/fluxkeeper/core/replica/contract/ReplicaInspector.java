@@ -2,6 +2,7 @@ package io.fluxkeeper.core.replica.contract;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.watch.WatchedPath;
+import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaUse;
@@ -51,7 +52,11 @@ public interface ReplicaInspector {
 
     List<WatchedPath> watchesOf(long connection, int limit);
 
-    record ZnodeInfo(Stat stat, boolean container, @Nullable Long ttlMillis) {}
+    record ZnodeInfo(
+            Stat stat,
+            boolean container,
+            @Nullable Long ttlMillis,
+            @Nullable List<Acl> acl) {}
 
     record QuotaInfo(String path, QuotaLimits limits, QuotaUse use) {}
 

@@ -32,6 +32,10 @@ public final class DecodedCost {
         return ofAcl(request.acl(), identityBytes);
     }
 
+    static int ofCheckAcl(ClientRequest.CheckAcl request, int identityBytes) {
+        return ofAcl(request.acl(), identityBytes);
+    }
+
     static int ofMulti(ClientRequest.Multi request, int identityBytes) {
         return ofOperations(request.operations(), identityBytes);
     }

@@ -41,6 +41,7 @@ public final class RequestKinds {
             read(Routes.ZNODE_SYNC, DecodedCost::none, ReplyEstimate::never, ReadSource::current)
                     .localIf(sync -> false),
             read(Routes.ACL_GET, DecodedCost::none, ReplyEstimate::ofGetAcl, ReadSource::current),
+            read(Routes.ACL_CHECK, DecodedCost::ofCheckAcl, ReplyEstimate::never, ReadSource::current),
             read(Routes.SESSION_ZNODES, DecodedCost::none, ReplyEstimate::ofListOwned, ReadSource::current),
             // These two wait for the response budget later, when their scans are due.
             read(Routes.SUBTREE_PAST, DecodedCost::none, ReplyEstimate::never, ReadSource::past)

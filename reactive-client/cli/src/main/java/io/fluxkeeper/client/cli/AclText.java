@@ -2,6 +2,7 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclFormat;
+import io.fluxkeeper.core.znode.Acls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -18,11 +19,7 @@ record AclText(List<Acl> acl) {
 
     /** Formats an ACL; null stands for the open ACL. */
     static String of(@Nullable List<Acl> acl) {
-        return AclFormat.format(orOpen(acl));
-    }
-
-    static List<Acl> orOpen(@Nullable List<Acl> acl) {
-        return acl == null ? List.of(Acl.OPEN) : acl;
+        return AclFormat.format(Acls.explicit(acl));
     }
 
     /** Parses an ACL, including the multi-line form that {@code getacl} prints. */

@@ -3,15 +3,13 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
-import io.fluxkeeper.core.znode.Users;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Warns of an ACL that the ensemble accepts, but that does not have the intended effect. */
+/** Checks an ACL that a user has typed, because the ensemble also accepts ACLs that do not have the intended effect. */
 final class AclWarnings {
     static final String NOT_ENFORCED =
             "access is unrestricted: this ensemble does not enforce ACLs (setting enforceAcls)";
@@ -19,13 +17,17 @@ final class AclWarnings {
     /** The write goes ahead without the warning if the settings take longer to read. */
     private static final Duration SETTINGS_WAIT_MAX = Duration.ofSeconds(2);
 
-    private static final Pattern NAME_AND_SHA1 = Pattern.compile("[^:]*:[A-Za-z0-9+/]{27}=");
-
     private AclWarnings() {}
 
-    static void print(List<Acl> acl, BlockingClient service, Console console) throws InterruptedException {
+    /**
+     * Returns the ACL as it will be stored, or throws if it looks mistyped.
+     *
+     * @param path the path of the znode, which need not exist
+     */
+    static List<Acl> check(String path, List<Acl> acl, BlockingClient service, Console console)
+            throws InterruptedException {
         if (acl.stream().allMatch(Acl.OPEN::equals)) {
-            return;
+            return acl;
         }
         FluxkeeperClient client = service.forWrites().withoutRoot();
         if (!service.await(
@@ -33,20 +35,12 @@ final class AclWarnings {
             console.printError("warning: " + NOT_ENFORCED);
         }
         for (Identity who : acl.stream().map(Acl::identity).distinct().toList()) {
-            String problem = switch (who.scheme()) {
-                case Users.SCHEME -> service.await(mayExist(who.id(), client)) ? null : "there is no user " + who.id();
-                case "digest" ->
-                    NAME_AND_SHA1.matcher(who.id()).matches()
-                            ? null
-                            : "digest:" + who.id().split(":", 2)[0]
-                                    + " is not followed by the Base64 SHA-1 hash of NAME:PASSWORD";
-                case "x509" -> subjectProblem(who.id());
-                default -> null;
-            };
+            String problem = who.scheme().equals("x509") ? subjectProblem(who.id()) : null;
             if (problem != null) {
                 console.printError("warning: " + problem + ", so that ACL entry matches nobody");
             }
         }
+        return service.await(service.forWrites().raw().checkAcl(path, acl));
     }
 
     static Mono<Boolean> isEnforced(FluxkeeperClient client) {
@@ -54,11 +48,6 @@ final class AclWarnings {
                 .settings()
                 .map(all -> all.settings().stream()
                         .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
-    }
-
-    /** Only operators may see the users. */
-    private static Mono<Boolean> mayExist(String user, FluxkeeperClient client) {
-        return client.raw().exists(Users.pathOf(user)).hasElement().onErrorReturn(true);
     }
 
     /** Peers compare subjects as text, in the form of RFC 2253. */

@@ -2,6 +2,7 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.options.ContextException;
 import io.fluxkeeper.client.options.ContextFile;
 import io.fluxkeeper.core.Zxid;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Copies a consistent snapshot of a znode, optionally to another ensemble.",
-            "Ephemeral znodes are skipped.",
+            "The copies keep their ACL and kind, and are never more open than their destination. Ephemeral znodes are skipped.",
             ""
         })
 final class CopyCommand extends ServiceCommand {
@@ -58,11 +59,8 @@ final class CopyCommand extends ServiceCommand {
             description = "If the destination exists, delete it and its descendants first.")
     private boolean replace;
 
-    @Option(
-            names = "--acl",
-            order = 3,
-            description = "Also copy the ACLs. By default, the copied znodes have the open ACL.")
-    private boolean acls;
+    @ArgGroup
+    private CopiedAcls.Options acls = new CopiedAcls.Options();
 
     @ArgGroup
     private @Nullable TargetEnsemble elsewhere;
@@ -160,6 +158,11 @@ final class CopyCommand extends ServiceCommand {
             } else {
                 copy.run(source.asOf(copiedAt));
             }
+        } catch (RefusedException refused) {
+            if (Failures.isDenial(refused) && refused.failedOperation() != null && !acls.none) {
+                environment().console().printError(CopiedAcls.DENIED_HINT);
+            }
+            throw refused;
         } finally {
             if (copy.isIncomplete()) {
                 environment()

@@ -111,7 +111,11 @@ final class CreateCommand extends ServiceCommand {
         service.begin(); // restart the timeout: reading the data must not count against it
         FluxkeeperClient client = service.forWrites();
         if (acl != null) {
-            AclWarnings.print(acl.acl(), service, environment().console());
+            AclWarnings.check(
+                    sequential ? path + "0" : path,
+                    acl.acl(),
+                    service,
+                    environment().console());
         }
         CreateSpec wanted = wanted().data(value);
         ServerReply.Created created;

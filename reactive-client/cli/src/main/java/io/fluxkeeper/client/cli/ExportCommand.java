@@ -1,19 +1,17 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.PastTree;
 import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastZnode;
-import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.AccessRules;
+import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.link.file.FileErrors;
+import io.fluxkeeper.link.file.OwnerOnly;
 import java.io.IOException;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -23,7 +21,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 @Command(
@@ -35,19 +32,16 @@ import reactor.core.scheduler.Schedulers;
             ""
         })
 final class ExportCommand extends ServiceCommand {
-    /** The maximum number of ACL reads in flight. */
-    private static final int ACL_READS_MAX = 32;
+    /** How many znodes to prefetch, each with its data. */
+    private static final int AHEAD = 16;
 
-    /** How many past znodes to prefetch, each with its data. */
-    private static final int PAST_AHEAD = 16;
-
-    @Option(names = "--acl", description = "Also export the ACL of each znode, unless it is world:anyone:cdrwa.")
+    @Option(names = "--acl", description = "Has no effect: ACLs are always exported.")
+    @SuppressWarnings("UnusedVariable")
     private boolean withAcl;
 
     @Option(
             names = "--strict",
-            description =
-                    "Print nothing and exit with 1 if a znode, its data or its ACL cannot be read. Implies --acl.")
+            description = "Print nothing and exit with 1 if a znode, its data or its ACL cannot be read.")
     private boolean strict;
 
     @Mixin
@@ -69,13 +63,7 @@ final class ExportCommand extends ServiceCommand {
     private final Set<String> ephemerals = new HashSet<>();
 
     private boolean anyUnreadable;
-
-    /**
-     * An event of the exported subtree.
-     *
-     * @param acl the ACL of the event's znode; null if the ACL is open or was not requested
-     */
-    private record Seen(TreeEvent event, @Nullable List<Acl> acl) {}
+    private boolean anyClosed;
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
@@ -99,6 +87,9 @@ final class ExportCommand extends ServiceCommand {
                         .printError("nothing was exported, because the export would be incomplete (--strict)");
                 return Cli.REFUSED;
             }
+            if (anyClosed) {
+                OwnerOnly.restrictStandardOutput();
+            }
             lines.forEach(environment().console().out()::printlnVerbatim);
             return lost.isEmpty() ? Cli.OK : Cli.REFUSED;
         } catch (IOException error) {
@@ -113,13 +104,8 @@ final class ExportCommand extends ServiceCommand {
 
     private void spoolPresent(BlockingClient service, FluxkeeperClient client, SpooledLines lines)
             throws IOException, InterruptedException {
-        Optional<IOException> failure = service.awaitEnd(client.observe(
-                        ObserveSpec.subtree(path.value()).includingData())
-                .takeUntil(event -> event instanceof TreeEvent.Exact)
-                .filter(event -> !(event instanceof TreeEvent.OfZnode znode
-                        && ReservedZnodes.contain(client.root(), znode.path())))
-                .flatMapSequential(event -> fetchAcl(client, event), ACL_READS_MAX)
-                .publishOn(Schedulers.boundedElastic(), ACL_READS_MAX)
+        Optional<IOException> failure = service.awaitEnd(SourceZnodes.read(client, path, null)
+                .publishOn(Schedulers.boundedElastic(), AHEAD)
                 .<IOException>handle((seen, failures) -> {
                     try {
                         spool(seen, lines);
@@ -138,7 +124,7 @@ final class ExportCommand extends ServiceCommand {
     /** A value that is not kept fails the export before anything is printed. */
     private void spoolPast(PastTree past, SpooledLines lines) throws IOException {
         try (BlockingFluxIterator<PastEntry> entries =
-                new BlockingFluxIterator<>(past.entries(path.value(), PastEntries.ALL_LEVELS, true), PAST_AHEAD)) {
+                new BlockingFluxIterator<>(past.entries(path.value(), PastEntries.ALL_LEVELS, true), AHEAD)) {
             while (entries.hasNext()) {
                 PastEntry entry = entries.next();
                 if (entry.status() == PastEntry.Status.DENIED) {
@@ -146,11 +132,11 @@ final class ExportCommand extends ServiceCommand {
                     continue;
                 }
                 PastZnode then = PastEntries.znode(entry);
-                List<Acl> acl = withAcl || strict ? then.acl() : null;
-                if (acl != null && SubtreeCopy.isMasked(acl)) {
+                ZnodeTraits traits = ZnodeTraits.of(then);
+                if (Acls.isMasked(traits.acl())) {
                     masked.add(entry.path().value());
                 }
-                lines.put(entry.path(), line(entry.path(), then.data(), then.sequence(), acl));
+                lines.put(entry.path(), line(entry.path(), then.data(), then.sequence(), traits));
             }
         }
     }
@@ -172,12 +158,9 @@ final class ExportCommand extends ServiceCommand {
         if (!ephemerals.isEmpty()) {
             console.printError("ephemeral znodes left out: " + ephemerals.size());
         }
-        if (!withAcl && !strict) {
-            console.printError("ACLs are left out, so imported znodes are open to everybody; pass --acl to keep them");
-        }
         if (client.root().resolve(path).isRoot()) {
-            console.printError("users, quotas and members (/zookeeper) and settings are left out, and containers and"
-                    + " TTL znodes become persistent; `fluxkeeper backup` keeps them");
+            console.printError(
+                    "users, quotas and members (/zookeeper) and settings are left out; `fluxkeeper backup` keeps them");
         }
         return anyUnreadable || !masked.isEmpty() || !lost.isEmpty();
     }
@@ -190,45 +173,38 @@ final class ExportCommand extends ServiceCommand {
         }
     }
 
-    private void spool(Seen seen, SpooledLines lines) throws IOException {
-        if (seen.event instanceof TreeEvent.Reset) {
+    private void spool(SourceZnodes.Seen seen, SpooledLines lines) throws IOException {
+        if (seen.event() instanceof TreeEvent.Reset) {
             lines.clear();
             lost.clear();
             masked.clear();
             ephemerals.clear();
-        } else if (seen.event instanceof TreeEvent.OfZnode znode) {
-            mark(lost, znode, isPersistent(znode) && OutputFormat.lacksData(znode));
-            mark(masked, znode, seen.acl != null && SubtreeCopy.isMasked(seen.acl));
-            mark(ephemerals, znode, znode.stat() != null && !isPersistent(znode));
-            if (isPersistent(znode)) {
+        } else if (seen.event() instanceof TreeEvent.OfZnode znode) {
+            ZnodeTraits traits = seen.traits();
+            mark(lost, znode, traits != null && OutputFormat.lacksData(znode));
+            mark(masked, znode, traits != null && Acls.isMasked(traits.acl()));
+            mark(ephemerals, znode, znode.stat() != null && traits == null);
+            if (traits != null) {
                 lines.put(
-                        znode.path(),
-                        line(znode.path(), znode.data(), SequenceCounters.toCarry(znode.stat()), seen.acl));
+                        znode.path(), line(znode.path(), znode.data(), SequenceCounters.toCarry(znode.stat()), traits));
             } else {
                 lines.remove(znode.path());
             }
         }
     }
 
-    private static boolean isPersistent(TreeEvent.OfZnode znode) {
-        return znode.stat() != null && znode.stat().ephemeralOwner().equals(SessionId.NONE);
-    }
-
-    private Mono<Seen> fetchAcl(FluxkeeperClient client, TreeEvent event) {
-        return (withAcl || strict) && event instanceof TreeEvent.OfZnode znode && isPersistent(znode)
-                ? client.raw()
-                        .acl(znode.path().value())
-                        .map(access -> Optional.ofNullable(access.acl()))
-                        .onErrorResume(NoNodeException.class, gone -> Mono.just(Optional.empty()))
-                        .map(acl -> new Seen(event, acl.orElse(null)))
-                : Mono.just(new Seen(event, null));
-    }
-
-    private static String line(ZnodePath znode, byte @Nullable [] data, int sequence, @Nullable List<Acl> acl) {
+    private String line(ZnodePath znode, byte @Nullable [] data, int sequence, ZnodeTraits traits) {
+        anyClosed |= !AccessRules.isWorldReadable(traits.acl());
         JsonLine line = new JsonLine().put("path", znode.value()).putData(data);
         if (sequence > 0) {
             line.put("sequence", sequence);
         }
-        return (acl == null ? line : line.put("acl", AclText.of(acl))).toString();
+        Long ttlMillis = traits.ttlMillis();
+        if (traits.container()) {
+            line.put("container", true);
+        } else if (ttlMillis != null) {
+            line.put("ttlMillis", ttlMillis.longValue());
+        }
+        return line.put("acl", AclText.of(traits.acl())).toString();
     }
 }

@@ -8,7 +8,10 @@ import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.SubscriberStalledException;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.ZnodePath;
 import reactor.core.Exceptions;
 
 /** Turns a failure into a message and an exit code. */
@@ -37,6 +40,15 @@ final class Failures {
     static boolean hasCode(Throwable failure, ErrorCode code) {
         return failure instanceof RefusedException refused && refused.code() == code
                 || failure instanceof BadRequestException bad && bad.code() == code;
+    }
+
+    static boolean isDenial(Throwable failure) {
+        return hasCode(failure, ErrorCode.NO_AUTH);
+    }
+
+    /** Returns a command's own refusal, which is reported like one of the service. */
+    static RefusedException refused(ErrorCode code, ZnodePath path, String why) {
+        return new RefusedException(ServerReply.Refused.at(Zxid.ZERO, code, path.value(), why));
     }
 
     private static int exitCode(Throwable failure) {

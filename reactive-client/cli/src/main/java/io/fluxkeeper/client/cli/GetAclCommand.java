@@ -3,6 +3,7 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.AclFormat;
+import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.ZnodePath;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,7 +25,7 @@ final class GetAclCommand extends ServiceCommand {
         PastZnode then = at.read(service, path);
         if (then != null) {
             printLines(
-                    () -> AclFormat.formatLines(AclText.orOpen(then.acl())),
+                    () -> AclFormat.formatLines(Acls.explicit(then.acl())),
                     () -> new JsonLine()
                             .put("path", path.value())
                             .put("zxid", then.stat().mzxid().toString())
@@ -35,7 +36,7 @@ final class GetAclCommand extends ServiceCommand {
         ServerReply.Access reply = service.await(service.forReads().raw().acl(path.value()));
         String acl = AclText.of(reply.acl());
         printLines(
-                () -> AclFormat.formatLines(AclText.orOpen(reply.acl())),
+                () -> AclFormat.formatLines(Acls.explicit(reply.acl())),
                 () -> new JsonLine()
                         .put("path", path.value())
                         .put("zxid", reply.zxid().toString())

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NodeExistsException;
@@ -12,7 +11,6 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.TransactionPacker;
-import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclFormat;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -29,6 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -45,6 +44,7 @@ import reactor.core.scheduler.Schedulers;
         sortOptions = false,
         description = {
             "Reads a file written by `export` and creates its znodes in order, along with any missing parents.",
+            "The znodes keep their ACL and kind, and are never more open than their destination.",
             "Stops at the first znode that exists or cannot be written; rerun with --overwrite to continue.",
             ""
         })
@@ -58,13 +58,17 @@ final class ImportCommand extends ServiceCommand {
     private static final int BATCH_BYTES_MAX = 128 << 10;
 
     private static final ObjectMapper JSON = new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
-    private static final List<String> FIELDS = List.of("path", "data", "dataBase64", "acl", "sequence");
+    private static final List<String> FIELDS =
+            List.of("path", "data", "dataBase64", "acl", "sequence", "container", "ttlMillis");
 
     @Option(
             names = "--overwrite",
             description = "Overwrite the data of existing znodes. Also overwrite a znode's ACL if the file specifies"
                     + " an ACL for it.")
     private boolean overwrite;
+
+    @ArgGroup
+    private CopiedAcls.Options acls = new CopiedAcls.Options();
 
     @Option(
             names = "--into",
@@ -88,22 +92,8 @@ final class ImportCommand extends ServiceCommand {
      */
     private @Nullable String first;
 
-    /**
-     * One parsed line of the file.
-     *
-     * @param acl null for the open ACL
-     * @param hasAcl whether the line has an ACL; if not, an existing znode keeps its ACL
-     */
-    private record ImportedLine(
-            String path, byte @Nullable [] data, @Nullable List<Acl> acl, boolean hasAcl, int sequence) {
-        boolean isRoot() {
-            return path.equals("/");
-        }
-
-        CreateSpec spec() {
-            return CreateSpec.of(path).data(data).acl(acl).withParents();
-        }
-    }
+    /** Why the first line that cannot be imported safely was refused, or null. */
+    private volatile @Nullable RefusedException unsafe;
 
     /** Decides for each line whether it starts a new transaction. */
     private static final class Batching implements Predicate<ImportedLine> {
@@ -112,10 +102,10 @@ final class ImportCommand extends ServiceCommand {
 
         @Override
         public boolean test(ImportedLine next) {
-            boolean begins =
-                    packer.add(List.of(new Operation.Create(next.path, next.data, CreateMode.PERSISTENT, next.acl)))
-                            || afterRoot
-                            || next.isRoot();
+            boolean begins = packer.add(
+                            List.of(new Operation.Create(next.path(), next.data(), CreateMode.PERSISTENT, next.acl())))
+                    || afterRoot
+                    || next.isRoot();
             afterRoot = next.isRoot();
             return begins;
         }
@@ -132,13 +122,21 @@ final class ImportCommand extends ServiceCommand {
                     Flux.<ImportedLine>generate(sink -> next(lines, sink)).subscribeOn(Schedulers.boundedElastic());
             SequenceCounters counters =
                     new SequenceCounters(client, environment().console());
-            service.awaitEnd(wanted.bufferUntil(new Batching(), true)
+            service.awaitEnd(new ImportDestination(client, acls, overwrite)
+                    .resolve(wanted)
+                    .doOnError(RefusedException.class, refused -> unsafe = refused)
+                    .onErrorComplete(RefusedException.class) // an error would cancel the writes in flight
+                    .bufferUntil(new Batching(), true)
                     .concatMap(batch -> {
-                        batch.forEach(line -> counters.add(ZnodePath.of(line.path), line.sequence));
+                        batch.forEach(line -> counters.add(ZnodePath.of(line.path()), line.sequence()));
                         return write(client, batch).doOnNext(written::addAndGet).then(counters.raiseIfMany());
                     })
                     .then(counters.raiseAll())
                     .thenReturn(true));
+            RefusedException refusal = unsafe;
+            if (refusal != null) {
+                throw refusal;
+            }
             if (unreadable != null) {
                 environment().console().printError(unreadable + "; " + written + " znodes were imported");
                 return Cli.REFUSED;
@@ -158,6 +156,9 @@ final class ImportCommand extends ServiceCommand {
             return Cli.REFUSED;
         } catch (RefusedException refused) {
             environment().console().printError(written + " znodes were imported before the failure");
+            if (Failures.isDenial(refused) && unsafe == null && written.get() > 0 && !acls.none) {
+                environment().console().printError(CopiedAcls.DENIED_HINT);
+            }
             throw refused;
         }
     }
@@ -206,6 +207,15 @@ final class ImportCommand extends ServiceCommand {
                     throw new IllegalArgumentException(
                             "field 'sequence' must be a number from 0 to " + Integer.MAX_VALUE);
                 }
+            } else if (name.equals("container")) {
+                if (!json.get(name).isBoolean()) {
+                    throw new IllegalArgumentException("field 'container' must be true or false");
+                }
+            } else if (name.equals("ttlMillis")) {
+                if (!json.get(name).isInt() && !json.get(name).isLong()
+                        || json.get(name).longValue() < 1) {
+                    throw new IllegalArgumentException("field 'ttlMillis' must be a positive number");
+                }
             } else if (json.hasNonNull(name) && !json.get(name).isTextual()) {
                 throw new IllegalArgumentException("field '" + name + "' must be a JSON string or null");
             }
@@ -228,13 +238,14 @@ final class ImportCommand extends ServiceCommand {
                 ? Base64.getDecoder().decode(base64.textValue())
                 : text.isTextual() ? text.textValue().getBytes(StandardCharsets.UTF_8) : null;
         JsonNode acl = json.path("acl");
-        List<Acl> who = acl.isTextual() ? new AclText(AclFormat.parse(acl.textValue())).unlessOpen() : null;
         return new ImportedLine(
                 moved(new ZnodePath(path.textValue()).value()),
                 data,
-                who,
-                acl.isTextual(),
-                json.path("sequence").intValue());
+                acl.isTextual() ? AclFormat.parse(acl.textValue()) : null,
+                json.path("sequence").intValue(),
+                json.path("container").booleanValue(),
+                json.has("ttlMillis") ? json.get("ttlMillis").longValue() : null,
+                null);
     }
 
     private String moved(String path) {
@@ -282,7 +293,7 @@ final class ImportCommand extends ServiceCommand {
     }
 
     private Mono<Boolean> isToBeReplaced(FluxkeeperClient client, ImportedLine znode) {
-        return overwrite ? client.raw().exists(znode.path).hasElement() : Mono.just(false);
+        return overwrite ? client.raw().exists(znode.path()).hasElement() : Mono.just(false);
     }
 
     private Mono<Void> write(FluxkeeperClient client, ImportedLine znode) {
@@ -296,21 +307,23 @@ final class ImportCommand extends ServiceCommand {
     }
 
     private static Mono<Void> replace(FluxkeeperClient client, ImportedLine znode) {
-        if (znode.isRoot() && znode.data == null) {
-            return znode.hasAcl
-                    ? client.raw()
-                            .setAcl(znode.path, znode.acl, Operation.ANY_VERSION)
-                            .then()
-                    : Mono.empty();
+        AclText acl = znode.changedAcl();
+        if (znode.isRoot() && znode.data() == null) {
+            return acl == null
+                    ? Mono.empty()
+                    : client.raw()
+                            .setAcl(znode.path(), acl.unlessOpen(), Operation.ANY_VERSION)
+                            .then();
         }
-        return znode.hasAcl
-                ? replace(client.multi(), znode).run().then()
-                : client.raw().set(znode.path, znode.data).then();
+        return acl == null
+                ? client.raw().set(znode.path(), znode.data()).then()
+                : replace(client.multi(), znode).run().then();
     }
 
     private static MultiBuilder replace(MultiBuilder multi, ImportedLine znode) {
-        MultiBuilder set = multi.set(znode.path, znode.data, Operation.ANY_VERSION);
-        return znode.hasAcl ? set.setAcl(znode.path, znode.acl, Operation.ANY_VERSION) : set;
+        AclText acl = znode.changedAcl();
+        MultiBuilder set = multi.set(znode.path(), znode.data(), Operation.ANY_VERSION);
+        return acl == null ? set : set.setAcl(znode.path(), acl.unlessOpen(), Operation.ANY_VERSION);
     }
 
     private ParameterException usageError(String message) {

@@ -5,9 +5,11 @@ import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.protocol.EventType;
+import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.link.file.FileErrors;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,7 @@ import reactor.core.publisher.Flux;
         description = {
             "Keeps a file equal to a znode's data, from the current value on.",
             "The file is replaced atomically, and keeps its owner, permissions and ACL.",
+            "A new file is readable only by its owner, unless everybody may read the znode.",
             "If COMMAND is given, runs it for the first value and after each change of the file.",
             ""
         })
@@ -69,7 +72,7 @@ final class MirrorCommand extends ServiceCommand {
         reportOutages(client);
         try (BlockingFluxIterator<TreeEvent.OfZnode> states = new BlockingFluxIterator<>(states(client), 1)) {
             while (true) {
-                boolean succeeded = apply(states.next(), console);
+                boolean succeeded = apply(states.next(), service, console);
                 if (once) {
                     return succeeded ? Cli.OK : Cli.REFUSED;
                 }
@@ -96,15 +99,23 @@ final class MirrorCommand extends ServiceCommand {
                 .onBackpressureLatest();
     }
 
-    private boolean apply(TreeEvent.OfZnode state, Console console) throws IOException, InterruptedException {
+    private boolean apply(TreeEvent.OfZnode state, BlockingClient service, Console console)
+            throws IOException, InterruptedException {
         boolean missing = state.stat() == null;
         if (missing && !deletes || OutputFormat.lacksData(state)) {
             console.printError(path + (missing ? " does not exist or is unreadable" : " has damaged data") + ", so "
                     + file + " is left as it is");
             return false;
         }
-        boolean changed =
-                new MirroredFile(file).update(missing ? null : Objects.requireNonNullElse(state.data(), new byte[0]));
+        boolean closed = !missing
+                && !Files.exists(file)
+                && service.awaitEnd(service.forReads()
+                        .raw()
+                        .acl(path.value())
+                        .map(access -> !AccessRules.isWorldReadable(access.acl()))
+                        .onErrorReturn(true));
+        boolean changed = new MirroredFile(file, closed)
+                .update(missing ? null : Objects.requireNonNullElse(state.data(), new byte[0]));
         if (changed || !reloaded) {
             reloaded = command.isEmpty() || new EventProgram(command, false, console).run(state, state.position());
         }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.cli.job.Libc;
+import io.fluxkeeper.link.file.OwnerOnly;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -25,8 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A file that is replaced atomically, and keeps its owner, permissions, ACL and extended attributes. While it is deleted, an empty hidden
  * file beside it keeps those, even for a later process. A symbolic link is followed.
+ *
+ * @param closed whether only its owner may read the file, if it is new
  */
-record MirroredFile(Path name) {
+record MirroredFile(Path name, boolean closed) {
     private static final int LINKS_MAX = 40;
 
     /** Gives the file these contents, or deletes it for null. Returns whether that changed anything. */
@@ -67,7 +70,7 @@ record MirroredFile(Path name) {
      * @param model the file whose attributes to copy; null for those of a new file
      * @param exact whether to fail if the model's owner or group cannot be kept
      */
-    private static void replace(Path file, byte[] data, @Nullable Path model, boolean exact) throws IOException {
+    private void replace(Path file, byte[] data, @Nullable Path model, boolean exact) throws IOException {
         // The directory keeps others from opening the new file before it has all its permissions.
         Path directory = Files.createTempDirectory(Objects.requireNonNull(file.getParent()), ".fluxkeeper-");
         Path next = directory.resolve(".new");
@@ -87,6 +90,8 @@ record MirroredFile(Path name) {
                     next, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
                 if (model != null) {
                     copyAccess(model, next, exact);
+                } else if (closed) {
+                    OwnerOnly.restrict(next);
                 }
                 Channels.newOutputStream(out).write(data);
                 out.force(true);

@@ -12,8 +12,10 @@ import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.TransactionScript;
 import io.fluxkeeper.core.znode.Acl;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -60,10 +62,18 @@ final class MultiCommand extends ServiceCommand {
                 .toList();
         checkEphemerals(all);
         service.begin(); // restart the timeout: reading the input must not count against it
-        AclWarnings.print(
-                all.stream().flatMap(MultiCommand::aclOf).toList(),
-                service,
-                environment().console());
+        Set<List<Acl>> checked = new HashSet<>();
+        for (Operation operation : all) {
+            List<Acl> acl = operation.newAcl();
+            if (acl != null && checked.add(acl)) {
+                String suffix = operation instanceof Operation.Create create
+                                && create.mode().isSequential()
+                        ? "0"
+                        : "";
+                AclWarnings.check(
+                        operation.target() + suffix, acl, service, environment().console());
+            }
+        }
         FluxkeeperClient client = service.forWrites();
         List<Operation> operations = instructions.operations();
         if (operations == null) {
@@ -120,13 +130,6 @@ final class MultiCommand extends ServiceCommand {
                 .anyMatch(each -> each instanceof RecipeOperation.Lock || each instanceof RecipeOperation.Join)) {
             environment().console().printError("warning: a lock or join lasts only until this command exits" + advice);
         }
-    }
-
-    private static Stream<Acl> aclOf(Operation operation) {
-        List<Acl> acl = operation instanceof Operation.Create create
-                ? create.acl()
-                : operation instanceof Operation.SetAcl set ? set.acl() : null;
-        return AclText.orOpen(acl).stream();
     }
 
     private static List<Operation> orNothing(@Nullable List<Operation> operations) {

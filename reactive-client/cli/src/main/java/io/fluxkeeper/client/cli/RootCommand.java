@@ -2,6 +2,7 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.options.Context;
 import io.fluxkeeper.client.options.TokenChoice;
+import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.link.process.SystemText;
 import io.fluxkeeper.link.tls.PinnedLogin;
 import io.fluxkeeper.link.tls.TlsFileException;
@@ -12,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,8 +46,8 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
     /** The address of a peer started without options. */
     static final String ADDRESS_DEFAULT = "127.0.0.1:7400";
 
-    /** The {@code --auth} prefix that selects the {@code user} scheme instead of {@code digest}. */
-    private static final String USER = "user:";
+    /** An {@code --auth} value that names its scheme. */
+    private static final Pattern SCHEME = Pattern.compile("(user|digest):(?=[^:]*:)");
 
     /** The default of {@code --timeout}. It is long enough for a command to wait out a leader election. */
     static final String TIMEOUT_DEFAULT = "10s";
@@ -67,9 +70,10 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             order = 12,
             paramLabel = "[user:]NAME:PASSWORD",
             defaultValue = "${env:FLUXKEEPER_AUTH}",
-            description = "Authenticate with the digest scheme. To log in as an ensemble user instead, give"
-                    + " user:NAME:PASSWORD or user:NAME:TOKEN. Prefer the environment variable FLUXKEEPER_AUTH,"
-                    + " because other local users can see command lines.")
+            description =
+                    "Log in as the user of that name, with a password or token. If there is no such user, the name and"
+                            + " password are a digest identity. The prefix user: or digest: allows only that one. Prefer the environment variable FLUXKEEPER_AUTH,"
+                            + " because other local users can see command lines.")
     private @Nullable String auth;
 
     @Option(
@@ -272,12 +276,12 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             } catch (IllegalArgumentException altered) {
                 throw new ParameterException(Objects.requireNonNull(spec).commandLine(), altered.getMessage(), altered);
             }
-            boolean user = auth.startsWith(USER) && auth.indexOf(':', USER.length()) > 0;
-            int start = user ? USER.length() : 0;
+            Matcher named = SCHEME.matcher(auth);
+            int start = named.lookingAt() ? named.end() : 0;
             String first = auth.substring(start);
             Context profile = authContext;
             credentials.put(
-                    user ? "user" : "digest",
+                    start > 0 ? named.group(1) : Users.PASSWORD_SCHEME,
                     profile != null && canReread(profile.file(Context.PASSWORD_FILE))
                             ? () -> Objects.requireNonNull(profile.credential(System.getenv()))
                                     .substring(start)

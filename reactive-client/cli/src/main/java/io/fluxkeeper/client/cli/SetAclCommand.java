@@ -1,8 +1,10 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import picocli.CommandLine.ArgGroup;
@@ -14,7 +16,11 @@ import reactor.core.scheduler.Schedulers;
 @Command(
         name = "setacl",
         sortOptions = false,
-        description = {"Replaces the ACL of a znode, and prints the new ACL version.", ""},
+        description = {
+            "Replaces the ACL of a znode, and prints the new ACL version.",
+            "If descendants would stay more open, you must choose -R or --only.",
+            ""
+        },
         footer = {
             "",
             "Permissions: c (create children), d (delete children), r (read), w (write), a (change the ACL).",
@@ -42,6 +48,9 @@ final class SetAclCommand extends ServiceCommand {
     @ArgGroup
     private Extent extent = new Extent();
 
+    @Option(names = "--only", order = 3, description = "Change this znode alone, even if descendants stay more open.")
+    private boolean only;
+
     @Parameters(
             index = "0",
             paramLabel = "PATH",
@@ -59,9 +68,17 @@ final class SetAclCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        AclWarnings.print(acl.acl(), service, environment().console());
+        if (only && extent.recursive) {
+            environment().console().printError("--only and --recursive are mutually exclusive");
+            return Cli.USAGE;
+        }
+        List<Acl> stored = AclWarnings.check(
+                path.value(), acl.acl(), service, environment().console());
         if (extent.recursive) {
             return setAll(service);
+        }
+        if (!only && !stored.contains(Acl.OPEN)) {
+            requireNoneMoreOpen(service, stored);
         }
         ServerReply.AclSet reply =
                 service.awaitWrite(service.forWrites().raw().setAcl(path.value(), acl.unlessOpen(), extent.version));
@@ -72,6 +89,24 @@ final class SetAclCommand extends ServiceCommand {
                         .put("zxid", reply.zxid().toString())
                         .putStat(reply.stat()));
         return Cli.OK;
+    }
+
+    private void requireNoneMoreOpen(BlockingClient service, List<Acl> stored) throws InterruptedException {
+        SubtreeAcls.Found found = service.awaitEnd(SubtreeAcls.walk(service.forWrites(), path)
+                        .skip(1)
+                        .filter(descendant -> !Acls.isWithin(descendant.acl(), stored))
+                        .next()
+                        .singleOptional())
+                .orElse(null);
+        if (found != null) {
+            String why = Acls.isMasked(found.acl())
+                    ? "you may not see all ACLs at and below " + found.path() + ", so znodes may stay more open than "
+                    : found.path() + " would stay more open than ";
+            throw Failures.refused(
+                    ErrorCode.INVALID_ACL,
+                    path,
+                    why + path + "; pass -R to change the subtree, or --only to change the znode alone");
+        }
     }
 
     private int setAll(BlockingClient service) throws InterruptedException {

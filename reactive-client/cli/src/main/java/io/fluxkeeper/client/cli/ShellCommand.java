@@ -1,7 +1,10 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.link.file.OwnerOnly;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,6 +55,18 @@ final class ShellCommand extends ServiceCommand {
         }
     }
 
+    /** The history holds the values that were written to closed znodes, so it must be private. Returns null if that fails. */
+    private static @Nullable Path historyFile() {
+        Path file = Path.of(System.getProperty("user.home"), HISTORY_FILE);
+        try {
+            Files.write(file, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            OwnerOnly.restrict(file);
+            return file;
+        } catch (IOException unwritable) {
+            return null;
+        }
+    }
+
     private int interactive(Console console) throws IOException, InterruptedException {
         try (Terminal terminal = TerminalBuilder.builder()
                 .name("fluxkeeper")
@@ -62,7 +77,7 @@ final class ShellCommand extends ServiceCommand {
                     .terminal(terminal)
                     .appName("fluxkeeper")
                     .completer(new ShellCompleter(environment().root()))
-                    .variable(LineReader.HISTORY_FILE, Path.of(System.getProperty("user.home"), HISTORY_FILE))
+                    .variable(LineReader.HISTORY_FILE, historyFile())
                     .variable(LineReader.HISTORY_IGNORE, "*addauth*") // never save addauth lines: they hold passwords
                     .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                     .build();

@@ -1,12 +1,13 @@
 package io.fluxkeeper.client.cli;
 
+import static io.fluxkeeper.client.cli.Failures.refused;
+
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.NotEmptyException;
-import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.PastTree;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
@@ -21,13 +22,14 @@ import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.TransactionPacker;
 import io.fluxkeeper.core.znode.Acl;
-import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * Copies a consistent snapshot of a subtree, optionally to another ensemble. It observes the source and replays each
@@ -50,21 +52,12 @@ final class SubtreeCopy {
     /** The maximum number of attempts at the copy. Each reset event from the source starts a new attempt. */
     private static final int STARTS_MAX = 5;
 
-    /** The maximum number of ACL reads in flight. */
-    private static final int ACLS_AT_ONCE = 64;
-
-    /**
-     * The suffix of a masked ACL id. The service returns it in place of the password hash to a client that lacks the
-     * ADMIN permission.
-     */
-    private static final String HIDDEN = ":x";
-
     /**
      * What to copy, and how.
      *
      * @param depth how many levels to copy; null for all
      */
-    record Plan(ZnodePath from, ZnodePath to, @Nullable Integer depth, boolean replace, boolean acls) {
+    record Plan(ZnodePath from, ZnodePath to, @Nullable Integer depth, boolean replace, CopiedAcls.Options acls) {
         /** Returns the path of the marker znode that exists while the copy is incomplete. */
         ZnodePath marker() {
             return ZnodePath.of(to.value() + ".incomplete");
@@ -86,8 +79,12 @@ final class SubtreeCopy {
 
     private final List<Operation> batch = new ArrayList<>();
 
-    /** The sources of the creates in the batch whose current ACLs have yet to be read. */
-    private final List<ZnodePath> sources = new ArrayList<>();
+    private final CopiedAcls acls;
+
+    /** The ACLs of the znodes that the copy replaces, where they differ from their parent's. */
+    private final Map<ZnodePath, List<Acl>> replacedAcls = new HashMap<>();
+
+    private List<Acl> parentAcl = SubtreeAcls.UNREADABLE;
 
     private final TransactionPacker packer = new TransactionPacker(BATCH_COUNT, TransactionPacker.BYTES_MAX);
     private boolean incomplete;
@@ -109,6 +106,7 @@ final class SubtreeCopy {
         this.sourceService = sourceService;
         this.target = target;
         this.targetService = targetService;
+        this.acls = new CopiedAcls(plan.acls, target);
     }
 
     /** Whether the destination holds a partial copy, flagged by a marker znode. */
@@ -127,19 +125,24 @@ final class SubtreeCopy {
 
     /** Copies the subtree, and returns the source zxid that the copy corresponds to. */
     Zxid run() throws InterruptedException {
-        Flux<TreeEvent> state = source.observe(new ObserveSpec(plan.from, plan.depth, true))
-                .takeUntil(TreeEvent.Exact.class::isInstance);
-        try (BlockingFluxIterator<TreeEvent> events = new BlockingFluxIterator<>(state, AHEAD)) {
+        readDestination();
+        if (plan.replace) { // the old destination must not be deleted for a copy that is then refused
+            sourceService.awaitEnd(SubtreeAcls.walk(source, plan.from)
+                    .take(plan.depth == null ? Long.MAX_VALUE : 1)
+                    .concatMap(found -> requireCopiable(found.path(), found.acl()))
+                    .count());
+        }
+        try (BlockingFluxIterator<SourceZnodes.Seen> events =
+                new BlockingFluxIterator<>(SourceZnodes.read(source, plan.from, plan.depth), AHEAD)) {
             while (true) {
-                TreeEvent event = events.next();
-                if (event instanceof TreeEvent.Exact exact) {
+                SourceZnodes.Seen seen = events.next();
+                if (seen.event() instanceof TreeEvent.Exact exact) {
                     finish(exact.zxid());
                     return exact.zxid();
-                } else if (event instanceof TreeEvent.Reset) {
+                } else if (seen.event() instanceof TreeEvent.OfZnode znode) {
+                    replay(znode, seen.traits());
+                } else {
                     startOver();
-                } else if (event instanceof TreeEvent.OfZnode znode
-                        && !ReservedZnodes.contain(source.root(), znode.path())) {
-                    replay(znode);
                 }
             }
         }
@@ -148,27 +151,56 @@ final class SubtreeCopy {
     /** Copies the subtree as it was. Nothing is written unless every znode can be copied. */
     void run(PastTree past) throws InterruptedException {
         int depth = plan.depth == null ? PastEntries.ALL_LEVELS : plan.depth;
+        readDestination();
         sourceService.awaitEnd(past.entries(plan.from.value(), depth, false)
-                .doOnNext(this::pastAcl)
+                .concatMap(
+                        entry -> requireCopiable(entry.path(), pastTraits(entry).acl()))
                 .count());
         try (BlockingFluxIterator<PastEntry> entries =
                 new BlockingFluxIterator<>(past.entries(plan.from.value(), depth, true), AHEAD)) {
             while (entries.hasNext()) {
                 PastEntry entry = entries.next();
                 PastZnode then = PastEntries.znode(entry);
-                add(entry.path(), true, then.data(), then.sequence(), pastAcl(entry));
+                add(entry.path(), true, then.data(), then.sequence(), pastTraits(entry));
             }
         }
         finish(Zxid.ZERO);
     }
 
-    /** Returns the ACL for the copy of a past znode, or throws if that znode cannot be copied. */
-    private @Nullable List<Acl> pastAcl(PastEntry entry) {
+    private static ZnodeTraits pastTraits(PastEntry entry) {
         if (entry.status() == PastEntry.Status.DENIED) {
             throw unreadable(entry.path());
         }
-        PastZnode then = PastEntries.znode(entry);
-        return plan.acls ? requireUnmaskedAcl(entry.path(), then.acl()).unlessOpen() : null;
+        return ZnodeTraits.of(PastEntries.znode(entry));
+    }
+
+    private void readDestination() throws InterruptedException {
+        parentAcl = targetService.awaitEnd(SubtreeAcls.nearest(target, plan.to.parent()));
+        targetService.awaitEnd(SubtreeAcls.walk(target, plan.to)
+                .filter(old -> !old.acl().equals(destinationAcl(old.path())))
+                .doOnNext(old -> replacedAcls.put(old.path(), old.acl()))
+                .count());
+    }
+
+    /** Returns the ACL that the path, or its nearest existing ancestor, had before the copy. */
+    private List<Acl> destinationAcl(@Nullable ZnodePath path) {
+        for (ZnodePath at = path; at != null && !replacedAcls.isEmpty(); at = at.parent()) {
+            List<Acl> acl = replacedAcls.get(at);
+            if (acl != null) {
+                return acl;
+            }
+        }
+        return parentAcl;
+    }
+
+    private @Nullable List<Acl> aclOfCopy(ZnodePath znode, List<Acl> acl) {
+        ZnodePath path = plan.target(znode);
+        return acls.of(znode, acl, destinationAcl(path), path.isRoot() || !replacedAcls.containsKey(path));
+    }
+
+    private Mono<Void> requireCopiable(ZnodePath znode, List<Acl> acl) {
+        var _ = aclOfCopy(znode, acl);
+        return source == target ? Mono.empty() : acls.requireUsers(plan.target(znode), acl);
     }
 
     /**
@@ -193,7 +225,6 @@ final class SubtreeCopy {
                             + " times; try again later");
         }
         batch.clear();
-        sources.clear();
         packer.clear();
         copied = 0;
         ephemerals = 0;
@@ -203,7 +234,7 @@ final class SubtreeCopy {
         }
     }
 
-    private void replay(TreeEvent.OfZnode event) throws InterruptedException {
+    private void replay(TreeEvent.OfZnode event, @Nullable ZnodeTraits traits) throws InterruptedException {
         EventType type = event instanceof TreeEvent.Changed changed ? changed.type() : EventType.CREATED;
         boolean isTop = event.path().equals(plan.from);
         if (type == EventType.DELETED) {
@@ -211,7 +242,7 @@ final class SubtreeCopy {
             delete(plan.target(event.path()));
             return;
         }
-        if (event.stat() != null && OutputFormat.owner(event.stat()) != null) {
+        if (traits == null) {
             if (isTop) {
                 throw refused(ErrorCode.BAD_ARGUMENTS, plan.from, plan.from + " is ephemeral and cannot be copied");
             }
@@ -226,31 +257,35 @@ final class SubtreeCopy {
                             + " is damaged, and no reachable peer has a copy; overwrite or delete that znode, then"
                             + " retry");
         }
-        if (add(event.path(), type == EventType.CREATED, event.data(), SequenceCounters.toCarry(event.stat()), null)) {
-            sources.add(event.path());
-        }
+        add(event.path(), type == EventType.CREATED, event.data(), SequenceCounters.toCarry(event.stat()), traits);
     }
 
     /**
-     * Adds the write of one source znode to the batch, and returns whether that write is a create.
+     * Adds the write of one source znode to the batch.
      *
      * @param isNew whether the copy does not have this znode yet
      */
-    private boolean add(ZnodePath znode, boolean isNew, byte @Nullable [] data, int counter, @Nullable List<Acl> acl)
+    private void add(ZnodePath znode, boolean isNew, byte @Nullable [] data, int counter, ZnodeTraits traits)
             throws InterruptedException {
         topExists |= znode.equals(plan.from);
         ZnodePath path = plan.target(znode);
-        boolean creates = isNew && !path.isRoot();
-        Operation write = creates
-                ? new Operation.Create(path.value(), data, CreateMode.PERSISTENT, acl)
-                : new Operation.SetData(path, data, Operation.ANY_VERSION);
-        if (packer.add(List.of(write))) {
+        targetService.awaitEnd(requireCopiable(znode, traits.acl()).thenReturn(true));
+        List<Acl> acl = aclOfCopy(znode, traits.acl());
+        List<Operation> writes = new ArrayList<>();
+        writes.add(
+                isNew && !path.isRoot()
+                        ? new Operation.Create(path.value(), data, traits.mode(), acl, traits.ttlMillis())
+                        : new Operation.SetData(path, data, Operation.ANY_VERSION));
+        if (isNew && path.isRoot() && acl != null && !acl.equals(destinationAcl(path))) {
+            writes.addFirst(new Operation.SetAcl(
+                    path, new AclText(acl).unlessOpen(), Operation.ANY_VERSION)); // the root exists already
+        }
+        if (packer.add(writes)) {
             flush();
         }
         counters.add(path, plan.depth == null ? counter : 0);
-        batch.add(write);
+        batch.addAll(writes);
         copied += isNew ? 1 : 0;
-        return creates;
     }
 
     /**
@@ -263,7 +298,6 @@ final class SubtreeCopy {
                         && operation.target().equals(path.value()));
         if (inBatch) {
             batch.removeIf(operation -> operation.target().equals(path.value()));
-            sources.removeIf(znode -> plan.target(znode).equals(path));
             copied--;
         } else if (incomplete) {
             flush();
@@ -305,7 +339,7 @@ final class SubtreeCopy {
      * @return false if the copy or the old destination is too large for that transaction
      */
     private boolean copyAtomically(boolean deleteFirst) throws InterruptedException {
-        List<Operation> all = new ArrayList<>(withAcls());
+        List<Operation> all = new ArrayList<>(batch);
         if (deleteFirst) {
             all.add(0, new Operation.DeleteSubtree(plan.to, true));
         }
@@ -337,12 +371,11 @@ final class SubtreeCopy {
             }
         }
         if (!batch.isEmpty()) {
-            List<Operation> all = withAcls();
             targetService.begin();
-            targetService.awaitWrite(SplitWrites.send(all, target.raw()::multi).last());
+            targetService.awaitWrite(
+                    SplitWrites.send(List.copyOf(batch), target.raw()::multi).last());
             targetService.awaitEnd(counters.raiseIfMany().thenReturn(true));
             batch.clear();
-            sources.clear();
         }
     }
 
@@ -352,42 +385,6 @@ final class SubtreeCopy {
         } catch (NoNodeException gone) {
             // the destination does not exist, so there is nothing to delete
         }
-    }
-
-    private List<Operation> withAcls() throws InterruptedException {
-        if (!plan.acls || sources.isEmpty()) {
-            return batch;
-        }
-        List<AclText> acls = sourceService.awaitEnd(Flux.fromIterable(sources)
-                .flatMapSequential(
-                        znode -> source.raw()
-                                .acl(znode.value())
-                                .map(found -> requireUnmaskedAcl(znode, found.acl()))
-                                .onErrorReturn(
-                                        NoNodeException.class, new AclText(List.of(Acl.OPEN))), // the znode was deleted
-                        ACLS_AT_ONCE)
-                .collectList());
-        List<Operation> all = new ArrayList<>();
-        int next = 0;
-        for (Operation operation : batch) {
-            all.add(
-                    operation instanceof Operation.Create create
-                            ? new Operation.Create(
-                                    create.path(),
-                                    create.data(),
-                                    create.mode(),
-                                    acls.get(next++).unlessOpen())
-                            : operation);
-        }
-        return all;
-    }
-
-    private static AclText requireUnmaskedAcl(ZnodePath znode, @Nullable List<Acl> acl) {
-        List<Acl> known = acl == null ? List.of(Acl.OPEN) : acl;
-        if (isMasked(known)) {
-            throw refused(ErrorCode.NO_AUTH, znode, "copying the ACL of " + znode + " requires the ADMIN permission");
-        }
-        return new AclText(known);
     }
 
     /**
@@ -431,10 +428,6 @@ final class SubtreeCopy {
         return refused(ErrorCode.NO_AUTH, znode, "you may not read " + znode + ", so the copy would be incomplete");
     }
 
-    private static RefusedException refused(ErrorCode code, ZnodePath path, String why) {
-        return new RefusedException(ServerReply.Refused.at(Zxid.ZERO, code, path.value(), why));
-    }
-
     private void deleteMarker() throws InterruptedException {
         targetService.begin();
         try {
@@ -442,10 +435,5 @@ final class SubtreeCopy {
         } catch (NoNodeException none) {
             // already deleted
         }
-    }
-
-    /** Whether the service has hidden password hashes in this ACL, so that a copy of it would lock their users out. */
-    static boolean isMasked(List<Acl> acl) {
-        return acl.stream().anyMatch(entry -> entry.identity().id().endsWith(HIDDEN));
     }
 }

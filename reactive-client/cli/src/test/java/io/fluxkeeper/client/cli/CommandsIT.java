@@ -522,7 +522,9 @@ class CommandsIT {
 
         CliResult shown = run("getacl", "/a");
         assertThat(shown.lines()).containsExactly("digest:anna:hash=:cdrwa", "ip:2001:db8::/32:cr", "world:anyone:");
-        assertThat(run("setacl", "/a", String.join(",", shown.lines())).code()).isZero();
+        assertThat(run("setacl", "--only", "/a", String.join(",", shown.lines()))
+                        .code())
+                .isZero();
 
         assertThat(peer.received(ClientRequest.SetAcl.class).get(0).acl()).isEqualTo(acl);
     }
@@ -561,7 +563,7 @@ class CommandsIT {
                 .containsExactly("{\"scheme\":\"ip\",\"id\":\"127.0.0.1\"}", "{\"scheme\":\"user\",\"id\":\"anna\"}");
         assertThat(peer.received(ClientRequest.Authenticate.class))
                 .extracting(ClientRequest.Authenticate::scheme)
-                .containsExactly("user", "digest");
+                .containsExactly("user", "password");
     }
 
     @Test

@@ -50,7 +50,7 @@ class MirroredFileTest {
         Path file = Files.writeString(directory.resolve("secret"), "longer than the new value");
         setAcl(file, ACCESS);
 
-        new MirroredFile(file).update(new byte[] {'x'});
+        new MirroredFile(file, false).update(new byte[] {'x'});
 
         assertThat(aclOf(file)).isEqualTo(ONE_READER);
         assertThat(file).hasContent("x");
@@ -63,19 +63,19 @@ class MirroredFileTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
 
-        assertThat(new MirroredFile(file).update(null)).isTrue();
-        assertThat(new MirroredFile(file).update(null)).isFalse();
+        assertThat(new MirroredFile(file, false).update(null)).isTrue();
+        assertThat(new MirroredFile(file, false).update(null)).isFalse();
         assertThat(file).doesNotExist();
         assertThat(directory.toFile().listFiles())
                 .allSatisfy(left -> assertThat(left).isEmpty());
-        new MirroredFile(file).update(new byte[] {'x'});
+        new MirroredFile(file, false).update(new byte[] {'x'});
 
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(old.permissions());
         assertThat(directory.toFile().list()).containsExactly("secret");
 
         setAcl(file, ACCESS);
-        new MirroredFile(file).update(null);
-        new MirroredFile(file).update(new byte[] {'y'});
+        new MirroredFile(file, false).update(null);
+        new MirroredFile(file, false).update(new byte[] {'y'});
         assertThat(aclOf(file)).isEqualTo(ONE_READER);
     }
 
@@ -91,8 +91,8 @@ class MirroredFileTest {
         Path old = Files.writeString(directory.resolve("old"), "old");
         setAcl(directory, "system.posix_acl_default");
 
-        new MirroredFile(old).update(new byte[] {'x'});
-        new MirroredFile(directory.resolve("new")).update(new byte[] {'x'});
+        new MirroredFile(old, false).update(new byte[] {'x'});
+        new MirroredFile(directory.resolve("new"), false).update(new byte[] {'x'});
 
         assertThat(aclOf(old)).isEmpty();
         assertThat(aclOf(directory.resolve("new"))).isEqualTo(ONE_READER);

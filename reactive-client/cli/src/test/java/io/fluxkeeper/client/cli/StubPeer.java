@@ -79,6 +79,7 @@ final class StubPeer implements AutoCloseable {
                         null));
         on(ClientRequest.Heartbeat.class, request -> new ServerReply.HeartbeatCounted(Zxid.of(1, 1)));
         on(ClientRequest.CloseSession.class, request -> new ServerReply.SessionClosed(Zxid.of(1, 9)));
+        on(ClientRequest.CheckAcl.class, request -> new ServerReply.AclChecked(Zxid.of(1, 1), request.acl()));
         on(ClientRequest.Sync.class, request -> new ServerReply.Synced(Zxid.of(1, 1)));
         on(ClientRequest.Exists.class, request -> new ServerReply.Existence(Zxid.of(1, 1), null));
     }

@@ -11,7 +11,12 @@ import io.fluxkeeper.client.recipe.queue.FailedElement;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.core.layout.ElementName;
 import io.fluxkeeper.core.layout.QueueLayout;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.AccessRules;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
@@ -104,7 +109,8 @@ public record DeadLetters(FluxkeeperClient client, QueueLayout queue) {
         return requeueEach(REQUESTS_AT_ONCE, element -> {
             CreateSpec spec =
                     CreateSpec.of(queue.ready().child(newName.apply(element)).value());
-            return remove(element, multi -> multi.create(spec.data(element.data())));
+            return asClosedAs(element, spec.data(element.data()))
+                    .flatMap(task -> remove(element, multi -> multi.create(task)));
         });
     }
 
@@ -174,7 +180,39 @@ public record DeadLetters(FluxkeeperClient client, QueueLayout queue) {
                 .map(stat ->
                         CreateSpec.of(path + QueueLayout.LONG_NUMBER_PREFIX).withLongNumber())
                 .defaultIfEmpty(CreateSpec.of(path))
-                .map(spec -> spec.mode(CreateMode.PERSISTENT_SEQUENTIAL).data(element.data()));
+                .map(spec -> spec.mode(CreateMode.PERSISTENT_SEQUENTIAL).data(element.data()))
+                .flatMap(spec -> asClosedAs(element, spec));
+    }
+
+    /** A requeued element keeps its ACL if inheriting the directory's would give it more readers. */
+    private Mono<CreateSpec> asClosedAs(FailedElement element, CreateSpec spec) {
+        return client.raw()
+                .acl(pathOf(element))
+                .filter(own -> !AccessRules.isWorldReadable(own.acl()))
+                .map(own -> Acls.explicit(own.acl()))
+                .filterWhen(own -> client.raw()
+                        .acl(queue.ready().value())
+                        .map(ready -> !Acls.isWithin(readers(Acls.explicit(ready.acl())), readers(own))))
+                .flatMap(own -> Acls.isMasked(own)
+                        ? Mono.error(
+                                new RefusedException(
+                                        ServerReply.Refused.at(
+                                                client.lastSeen(),
+                                                ErrorCode.NO_AUTH,
+                                                pathOf(element),
+                                                pathOf(element)
+                                                        + " has fewer readers than its queue, and keeping its ACL needs the ADMIN permission on it")))
+                        : Mono.just(spec.acl(own)))
+                .onErrorComplete(NoNodeException.class)
+                .defaultIfEmpty(spec);
+    }
+
+    /** Masks all hashes, because this client may see those of only one of two ACLs. */
+    private static List<Acl> readers(List<Acl> acl) {
+        return acl.stream()
+                .map(entry ->
+                        new Acl(entry.permissions() & Acl.READ, entry.identity().withoutSecret()))
+                .toList();
     }
 
     private Mono<Boolean> remove(FailedElement element, UnaryOperator<MultiBuilder> more) {

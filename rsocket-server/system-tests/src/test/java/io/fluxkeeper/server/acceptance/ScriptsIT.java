@@ -116,7 +116,7 @@ class ScriptsIT extends ShellScripts {
     fluxkeeper server extract saved /q > extracted
     fluxkeeper export /q > exported
     sed 's/,"sequence":8//' exported > older
-    sed '1s/}$/,"acl":"world:anyone:cdrw"}/' exported > no-admin
+    sed '1s/anyone:cdrwa/anyone:cdrw/' exported > no-admin
     { echo cp -r /q /copied; for f in extracted exported older no-admin; do echo import --into /$f $f; done; } | fluxkeeper shell
     """);
         assertThat(Stream.of("/copied", "/extracted", "/exported", "/no-admin").map(this::nextItem))
@@ -137,6 +137,20 @@ class ScriptsIT extends ShellScripts {
         assertThat(script("fluxkeeper backup - --admin $ADMIN --token-file $TOKEN > /dev/full")
                         .code())
                 .isOne();
+    }
+
+    @Test
+    void aFileWithClosedZnodesIsReadableOnlyByItsOwner() throws Exception {
+        put("/open", "x");
+        succeeds("""
+    umask 022
+    fluxkeeper create --acl ip:127.0.0.1:cdrwa /closed secret
+    fluxkeeper export /open > open
+    fluxkeeper export /closed > exported
+    fluxkeeper backup - --admin $ADMIN --token-file $TOKEN > saved
+    fluxkeeper server extract saved /closed > extracted
+    test "$(stat -c %a open exported saved extracted | xargs)" = "644 600 600 600"
+    """);
     }
 
     @Test

@@ -950,6 +950,27 @@ class ConsoleIT {
         browser.awaitText("#acl-save:disabled", "Save");
     }
 
+    @Test
+    void aclTabAsksWhetherToCloseTheSubtree() throws Exception {
+        createChildren("/team/db", 1_100);
+        browser.awaitText("#tree", "team");
+        choose("/team");
+        tab("access");
+        browser.type("#acl [type=text]", "user:ana" + ENTER);
+        browser.awaitText("#acl-error", "there is no user ana");
+        browser.type("#acl [type=text]", "user:anna" + ENTER);
+        browser.awaitText("#question", "/team/db would stay more open than /team");
+        browser.photograph(PICTURES.resolve("acl-choice.png"));
+
+        browser.click("#question [type=radio][value='1']");
+        browser.click("#agree");
+        browser.awaitText("#acl-save:disabled", "Save");
+        assertThat(command("export", "/team").lines())
+                .hasSize(1_102)
+                .allMatch(line -> line.contains("user:anna:cdrwa"));
+        command("delete", "-r", "/team");
+    }
+
     private static void createChildren(String parent, int count) {
         client.raw().create(CreateSpec.of(parent).withParents()).block(SOON);
         for (int first = 0; first < count; first += 1_000) {

@@ -199,6 +199,9 @@ final class RSocketFloods {
                         .times(2),
                 refused("subtree.past", "longest path", s -> past(s.longestPath() + "/"))
                         .on(24),
+                accepted("acl.check", "longest ACL", s -> "{'path':'" + LONG_ACL + "'," + IP_ACL + "}")
+                        .times(200),
+                accepted("acl.check", "longest path", s -> "{'path':'" + s.longestPath() + "','acl':[]}"),
                 accepted("acl.get", "longest ACL", s -> at(LONG_ACL)).on(24),
                 refused("acl.get", "longest path", s -> at(s.longestPath())));
     }

@@ -239,15 +239,18 @@ class CopyCommandTest {
     }
 
     @Test
-    void aclsAreCopiedOnRequest() {
+    void aclsAreCopiedUnlessDeclined() {
         FluxkeeperClient client = HERE.client();
         List<Acl> readable = List.of(
                 new Acl(Acl.ALL, new Identity("ip", "127.0.0.1")), new Acl(Acl.READ, new Identity("world", "anyone")));
         client.raw().create(CreateSpec.of("/shared").acl(readable)).block(SOON);
-        client.raw().create("/shared/open", null).block(SOON);
+        client.raw()
+                .create(CreateSpec.of("/shared/open").acl(List.of(Acl.OPEN)))
+                .block(SOON);
 
-        assertThat(here.run("cp", "-R", "/shared", "/opened").code()).isZero();
-        assertThat(here.run("cp", "-R", "--acl", "/shared", "/same").code()).isZero();
+        assertThat(here.run("cp", "-R", "--no-acl", "/shared", "/opened").code())
+                .isZero();
+        assertThat(here.run("cp", "-R", "/shared", "/same").code()).isZero();
 
         assertThat(client.raw().acl("/opened").block(SOON).acl()).isNull();
         assertThat(client.raw().acl("/same").block(SOON).acl()).isEqualTo(readable);

@@ -71,7 +71,7 @@ class EverydayCommandsTest {
                 .startsWith("{\"path\":\"/tree\",\"stat\":{");
         assertThat(cli.run("tree", "/no-tree").err()).contains("NO_NODE");
 
-        cli.run("setacl", "/tree/a", "world:anyone:w");
+        cli.run("setacl", "--only", "/tree/a", "world:anyone:w");
         Run partial = cli.run("tree", "/tree");
         assertThat(partial.lines()).containsExactly("/tree", "├── a (not readable)", "└── b", "    └── y");
         assertThat(partial.code()).isEqualTo(1);

@@ -55,10 +55,10 @@ class ExportCommandTest {
         assertThat(exported.err()).isEmpty();
         assertThat(exported.lines())
                 .containsExactly(
-                        "{\"path\":\"/app\",\"data\":\"ü \\\"quoted\\\"\\nlines\"}",
-                        "{\"path\":\"/app/binary\",\"dataBase64\":\"AP8H\"}",
-                        "{\"path\":\"/app/empty\",\"data\":\"\"}",
-                        "{\"path\":\"/app/null\",\"data\":null}",
+                        "{\"path\":\"/app\",\"data\":\"ü \\\"quoted\\\"\\nlines\",\"acl\":\"world:anyone:cdrwa\"}",
+                        "{\"path\":\"/app/binary\",\"dataBase64\":\"AP8H\",\"acl\":\"world:anyone:cdrwa\"}",
+                        "{\"path\":\"/app/empty\",\"data\":\"\",\"acl\":\"world:anyone:cdrwa\"}",
+                        "{\"path\":\"/app/null\",\"data\":null,\"acl\":\"world:anyone:cdrwa\"}",
                         "{\"path\":\"/app/read\",\"data\":\"x\",\"acl\":\"world:anyone:ra\"}");
 
         CommandLines.Run imported = shell.withInput("\ufeff" + exported.out(), "import", "--into", "/copies/app", "-");
@@ -79,7 +79,7 @@ class ExportCommandTest {
 
     @Test
     void importReportsAnEmptyInput() {
-        assertThat(shell.withInput("\n", "import", "-").err()).contains("nothing was imported");
+        assertThat(shell.withInput("\n", "import", "--acl", "-").err()).contains("nothing was imported");
     }
 
     @Test
@@ -89,15 +89,16 @@ class ExportCommandTest {
                 .mapToObj(i -> "{\"path\":\"/stop/" + i + "\"}\n")
                 .collect(Collectors.joining());
         String lines = many + "{\"path\":\"/stop/there\"}\n{\"path\":\"/stop/later\"}";
-        assertThat(shell.withInput(lines, "import", "-").err())
+        assertThat(shell.withInput(lines, "import", "--acl", "-").err())
                 .contains("/stop/there exists already; 250 znodes were already imported");
         assertThat(shell.run("get", "/stop/later").err()).contains("NO_NODE");
-        assertThat(shell.withInput(lines, "import", "--overwrite", "-").out()).isEqualTo("252 znodes\n");
+        assertThat(shell.withInput(lines, "import", "--acl", "--overwrite", "-").out())
+                .isEqualTo("252 znodes\n");
 
         CommandLines.Run refused = shell.withInput("""
                 {"path":"/refused","data":"x","acl":"auth::cdrwa"}
                 {"path":"/refused/child"}
-                """, "import", "-");
+                """, "import", "--acl", "-");
         assertThat(refused.err()).contains("INVALID_ACL", "0 znodes were imported");
         assertThat(shell.run("get", "/refused").err()).contains("NO_NODE");
     }
@@ -151,16 +152,16 @@ class ExportCommandTest {
                 directory.resolve("lines"),
                 "\ufeff\r\n{\r\n \"path\": \"/wide\",\r\n \"data\": \"ü\"\r\n}\r\n\r\n",
                 StandardCharsets.UTF_16LE);
-        assertThat(shell.run("import", file.toString()).err()).isEmpty();
+        assertThat(shell.run("import", "--acl", file.toString()).err()).isEmpty();
         assertThat(shell.run("get", "/wide").out()).startsWith("ü");
     }
 
     @Test
     void importNeverDropsDataSilently() {
-        assertThat(shell.withInput("{\"path\":\"/n\",\"data\":5}", "import", "-")
+        assertThat(shell.withInput("{\"path\":\"/n\",\"data\":5}", "import", "--acl", "-")
                         .err())
                 .contains("field 'data' must be a JSON string");
-        assertThat(shell.withInput("{\"path\":\"/n\"}\n{\"path\":\"/o\",\"Data\":\"5\"}", "import", "-")
+        assertThat(shell.withInput("{\"path\":\"/n\"}\n{\"path\":\"/o\",\"Data\":\"5\"}", "import", "--acl", "-")
                         .err())
                 .contains("line 2", "unknown field \"Data\"", "1 znodes were imported");
     }
@@ -168,10 +169,11 @@ class ExportCommandTest {
     @Test
     void invalidLineIsReportedWithItsNumber() throws Exception {
         Path file = Files.writeString(directory.resolve("lines"), "{\"path\":\"/b\",\"data\":\"1\"}\nnonsense\n");
-        CommandLines.Run run = shell.run("import", file.toString());
+        CommandLines.Run run = shell.run("import", "--acl", file.toString());
         assertThat(run.code()).isNotZero();
         assertThat(run.err()).startsWith("fluxkeeper: line 2 of " + file + ": invalid JSON");
-        assertThat(shell.withInput("{\"path\":\"b\"}\n", "import", "-").err()).contains("line 1 of -");
+        assertThat(shell.withInput("{\"path\":\"b\"}\n", "import", "--acl", "-").err())
+                .contains("line 1 of -");
         assertThat(shell.run("export", "/not/there").err())
                 .startsWith("fluxkeeper: NO_NODE: /not/there does not exist");
     }
@@ -179,17 +181,17 @@ class ExportCommandTest {
     @Test
     void exportNamesWhatItNeverCopies() {
         shell.run("create", "/plain");
-        assertThat(shell.run("export", "/plain").err()).contains("ACLs are left out");
-        assertThat(shell.run("export", "--acl", "/").err()).contains("users, quotas", "become persistent");
+        assertThat(shell.run("export", "/plain").err()).isEmpty();
+        assertThat(shell.run("export", "--acl", "/").err()).contains("users, quotas");
     }
 
     @Test
     void aNameThatOnlyLooksSequentialFailsNoCopy() {
         shell.run("create", "/phones", "--acl", "world:anyone:cr");
-        assertThat(shell.withInput("{\"path\":\"/phones/0612345678\"}", "import", "-"))
+        assertThat(shell.withInput("{\"path\":\"/phones/0612345678\"}", "import", "--acl", "-"))
                 .isEqualTo(new CommandLines.Run(0, "1 znodes\n", ""));
         for (String name : List.of("tel-0612345678", "0000000042")) {
-            assertThat(shell.withInput("{\"path\":\"/phones/" + name + "\"}", "import", "-")
+            assertThat(shell.withInput("{\"path\":\"/phones/" + name + "\"}", "import", "--acl", "-")
                             .code())
                     .isZero();
         }
@@ -202,7 +204,7 @@ class ExportCommandTest {
     void aNumberedNameCostsOneWriteWithoutAdminOnItsParent() {
         shell.run("create", "/accounts", "--acl", "world:anyone:cdrw");
 
-        CommandLines.Run run = shell.withInput("{\"path\":\"/accounts/0000004711\"}", "import", "-");
+        CommandLines.Run run = shell.withInput("{\"path\":\"/accounts/0000004711\"}", "import", "--acl", "-");
         shell.run("cp", "/accounts/0000004711", "/accounts/no-0000004712");
 
         assertThat(shell.run("stat", "--json", "/accounts").out()).contains("\"cversion\":2,");
@@ -215,7 +217,7 @@ class ExportCommandTest {
         CommandLines.Run run = shell.withInput("""
         {"path":"/stated","acl":"world:anyone:cdrw","sequence":1}
         {"path":"/stated/0000004711"}
-        """, "import", "-");
+        """, "import", "--acl", "-");
 
         assertThat(run.code()).isZero();
         assertThat(shell.run("stat", "--json", "/stated").out()).contains("\"cversion\":1,");
@@ -223,7 +225,7 @@ class ExportCommandTest {
 
     @Test
     void aNumberedNameRaisesItsParentsCounterWithAdmin() {
-        shell.withInput("{\"path\":\"/single/item-0000000007\"}", "import", "-");
+        shell.withInput("{\"path\":\"/single/item-0000000007\"}", "import", "--acl", "-");
 
         assertThat(shell.run("create", "--sequential", "/single/item-").out()).contains("item-0000000008");
     }
@@ -235,7 +237,7 @@ class ExportCommandTest {
         {"path":"/first/item-0000000007"}
         {"path":"/second","acl":"world:anyone:cdrw"}
         {"path":"/second/item-0000000005"}
-        """, "import", "-");
+        """, "import", "--acl", "-");
 
         assertThat(run.err()).isEmpty();
         assertThat(shell.run("create", "--sequential", "/first/item-").out()).contains("item-0000000008");
@@ -247,7 +249,7 @@ class ExportCommandTest {
         CommandLines.Run run = shell.withInput("""
         {"path":"/items","sequence":500000,"acl":"world:anyone:cdrw"}
         {"path":"/items/item-0000499999"}
-        """, "import", "-");
+        """, "import", "--acl", "-");
         assertThat(run.code()).isOne();
         assertThat(run.err()).contains("the sequence counter of /items was not restored");
     }

@@ -307,7 +307,7 @@ class UndoCommandsTest {
     void aRecursiveDeleteThatStopsHalfWayPrintsHowToUndoIt() {
         fill("/stopped", 1_100);
         put("/stopped/0/closed", "");
-        ok(ANNA, "setacl", "/stopped/0", OWN);
+        ok(ANNA, "setacl", "--only", "/stopped/0", OWN);
 
         Run stopped = fails(1, "stopped after deleting 1000 znodes", "delete", "-r", "/stopped");
 
@@ -395,7 +395,7 @@ class UndoCommandsTest {
     void aRecursiveSetAclCannotLockItselfOutAndReportsWhatItMissed() {
         fill("/acls/wide", 150);
         put("/acls/closed/below", "");
-        ok(ANNA, "setacl", "/acls/closed", OWN);
+        ok(ANNA, "setacl", "--only", "/acls/closed", OWN);
 
         fails(2, "mutually exclusive", "setacl", "-R", "-v", "0", "/acls", OWN);
         fails(1, "INVALID_ACL", "setacl", "-R", "/acls/wide", OWN);

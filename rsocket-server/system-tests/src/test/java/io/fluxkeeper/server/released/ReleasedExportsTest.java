@@ -17,6 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The exports of the last release are imported whole, so that a new export has the same lines. */
 class ReleasedExportsTest {
+    /** The fields that the last release did not write. */
+    private static final String ADDED = ",\"(acl\":\"world:anyone:cdrwa\"|container\":true|ttlMillis\":\\d+)";
+
     @TempDir
     private Path directory;
 
@@ -25,7 +28,8 @@ class ReleasedExportsTest {
     void jsonLinesAreImportedWhole(String name, String export) throws IOException {
         Path file = ReleasedPrograms.file(name);
         try (SinglePeerEnsemble peer = new SinglePeerEnsemble()) {
-            CliTranscript.output("import " + file, peer.server().clientAddress().toString());
+            CliTranscript.output(
+                    "import --acl " + file, peer.server().clientAddress().toString());
 
             assertExports(peer, export, file);
         }
@@ -49,6 +53,8 @@ class ReleasedExportsTest {
     private static void assertExports(SinglePeerEnsemble peer, String command, Path expected) throws IOException {
         List<String> lines =
                 CliTranscript.output(command, peer.server().clientAddress().toString());
-        assertThat(lines).isNotEmpty().isEqualTo(Files.readAllLines(expected));
+        assertThat(lines.stream().map(line -> line.replaceAll(ADDED, "")).toList())
+                .isNotEmpty()
+                .isEqualTo(Files.readAllLines(expected));
     }
 }

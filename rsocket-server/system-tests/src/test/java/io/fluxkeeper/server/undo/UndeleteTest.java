@@ -114,7 +114,7 @@ class UndeleteTest {
     void thePrintedCommandRestoresWhatAProgramHasCreatedAgain() {
         put("/config/db/limit", "500");
         put("/config/other", "kept");
-        run(0, "setacl /config/db auth::cdrwa");
+        run(0, "setacl --only /config/db auth::cdrwa");
         String before = run(0, "export --acl /config/db");
         run(0, "delete -r /config");
         put("/config/db/limit", "10");
@@ -160,7 +160,7 @@ class UndeleteTest {
     @Test
     void thePrintedCommandForAnAclKeepsTheLaterChangesBelowIt() {
         long open = put("/above/child", "old");
-        run(0, "setacl /above auth::cdrwa");
+        run(0, "setacl --only /above auth::cdrwa");
         String remedy = remedy(run(1, "revert /above --yes --to " + open));
         put("/above/child", "newer");
         run(0, "put /above/added newer");

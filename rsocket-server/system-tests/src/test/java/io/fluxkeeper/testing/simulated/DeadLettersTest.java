@@ -17,6 +17,8 @@ import io.fluxkeeper.client.recipe.DoNotRetryException;
 import io.fluxkeeper.client.recipe.queue.DeadLetter;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.AclFormat;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -55,6 +57,27 @@ class DeadLettersTest {
                             .take(ofSeconds(1))
                             .collectList()))
                     .containsExactly("1 0");
+        });
+    }
+
+    @Test
+    void aRetriedDeadLetterGainsNoReaders() {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 1).then(failAll(client)));
+            String name = ensemble.await(client.at("/queue/failed").childNames().single());
+            List<Acl> closed = AclFormat.parse("ip:0.0.0.0/0:cdrwa");
+            ensemble.await(client.raw().setAcl("/queue/failed/" + name, closed, -1));
+
+            assertThat(ensemble.await(QUEUE.deadLetters(client)
+                            .concatMap(DeadLetter::retry)
+                            .single()))
+                    .isTrue();
+
+            String requeued =
+                    ensemble.await(client.at("/queue/ready").childNames().single());
+            assertThat(ensemble.await(client.raw().acl("/queue/ready/" + requeued))
+                            .acl())
+                    .isEqualTo(closed);
         });
     }
 

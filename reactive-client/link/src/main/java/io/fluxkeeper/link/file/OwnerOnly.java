@@ -1,0 +1,28 @@
+package io.fluxkeeper.link.file;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Keeps other local users from reading a file that holds the data of closed znodes. */
+public final class OwnerOnly {
+    private OwnerOnly() {}
+
+    /** Does nothing if the path is no regular file, or if its file system has no POSIX permissions. */
+    public static void restrict(Path file) throws IOException {
+        if (Files.isRegularFile(file)
+                && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    /** A shell creates the file of a redirection with its umask, which usually lets everybody read it. */
+    public static void restrictStandardOutput() {
+        try {
+            restrict(Path.of("/dev/fd/1"));
+        } catch (IOException notOurs) {
+            // Another user owns the file, or the mount fixes its permissions. They have chosen who may read it.
+        }
+    }
+}
