@@ -112,7 +112,7 @@ public record Context(String name, SortedMap<String, String> values) {
         if (key.equals(AUTH)) {
             String name = value.replaceFirst("^(user|digest):", "");
             return name.isEmpty() || name.indexOf(':') >= 0
-                    ? AUTH + " must be NAME or user:NAME, or digest:NAME; supply the password with " + PASSWORD_FILE
+                    ? AUTH + " must be NAME, user:NAME or digest:NAME; supply the password with " + PASSWORD_FILE
                             + " or " + PASSWORD_VARIABLE
                     : null;
         }
