@@ -26,7 +26,7 @@ import reactor.core.publisher.Flux;
  */
 class RollingRestartWithTokens {
     private static final int CLIENTS = Integer.getInteger("tokens.clients", 30);
-    private static final int CONNECTING_MAX = 50;
+    private static final int CONNECTING_MAX = 8;
 
     @Test
     void allClientsKeepTheirSessions(@TempDir Path directory) throws IOException {
