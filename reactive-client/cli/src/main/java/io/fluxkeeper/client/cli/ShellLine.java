@@ -64,6 +64,7 @@ final class ShellLine extends CommandEnvironment {
             "shell", "shells cannot be nested",
             "completion", "that command sets up tab completion for Bash",
             "server", "it is a separate program",
+            "ca", "its output is meant for a file",
             "backup", "it uses the admin port");
 
     private final RootCommand root;
