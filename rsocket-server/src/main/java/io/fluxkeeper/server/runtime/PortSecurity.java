@@ -161,6 +161,6 @@ public final class PortSecurity {
                         ? ""
                         : " With own certificates, require TLS, and set access.required or tls.clientCertificates.")
                 + " To leave them open, pass " + insecure
-                + ". An ensemble that is in use needs both at first (see upgrade.md)";
+                + ". An ensemble that is in use needs both at first (see rsocket-server/docs/upgrade.md)";
     }
 }
