@@ -124,7 +124,8 @@ final class AclOperator {
 
     /** Some guests pass the zxid of the operator's last change; others ask for the latest state. */
     private void read() {
-        ZnodePath path = ZnodePath.of("/s" + random.nextInt(ZNODES));
+        ZnodePath top = ZnodePath.of("/s" + random.nextInt(ZNODES));
+        ZnodePath path = random.nextInt(3) == 0 ? top.child("x") : top;
         boolean linearizable = random.nextInt(3) == 0;
         ReadStamp stamp = new ReadStamp(null, 0, linearizable ? null : changed, linearizable);
         ask(

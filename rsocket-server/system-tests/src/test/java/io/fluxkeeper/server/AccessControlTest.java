@@ -17,8 +17,15 @@ import io.fluxkeeper.core.protocol.ReadResult;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.operator.CommandLines;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -52,7 +59,8 @@ class AccessControlTest {
 
     @BeforeEach
     void start() {
-        peer = new SinglePeerEnsemble(data, server -> server.meterRegistry(meters));
+        peer = new SinglePeerEnsemble(
+                data, server -> server.meterRegistry(meters).set(ConfigKey.ADMIN, "127.0.0.1:0"));
     }
 
     @AfterEach
@@ -85,6 +93,52 @@ class AccessControlTest {
         }
         anna.raw().setAcl("/mine", null, 0).block(SOON);
         assertThat(client().raw().get("/mine").block(SOON).data()).containsExactly(1);
+    }
+
+    @Test
+    void aNewZnodeIsAsClosedAsItsParentByEveryRoute() throws Exception {
+        FluxkeeperClient anna = client("anna:secret");
+        anna.raw().create(CreateSpec.of("/anna").acl(MINE)).block(SOON);
+        CommandLines commands = new CommandLines(peer.address());
+        HttpRequest newChild = HttpRequest.newBuilder(
+                        URI.create("http://" + peer.server().adminAddress().orElseThrow() + "/znode?path=/anna/http"))
+                .header(
+                        "Authorization",
+                        "Bearer "
+                                + Files.readString(data.resolve("operator.token"))
+                                        .strip())
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .timeout(SOON)
+                .build();
+
+        anna.at("/anna/java/put").put("secret").block(SOON);
+        anna.raw().create("/anna/raw", null).block(SOON);
+        commands.run("--auth=anna:secret", "put", "/anna/db/password", "secret");
+        commands.run("--auth=anna:secret", "create", "-p", "/anna/cli/create");
+        commands.run("--auth=anna:secret", "create", "--acl", "world:anyone:cdrwa", "/anna/public");
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            assertThat(http.send(newChild, HttpResponse.BodyHandlers.ofString()).statusCode())
+                    .isEqualTo(200);
+        }
+
+        FluxkeeperClient stranger = client();
+        for (String path : List.of("java", "java/put", "raw", "db", "db/password", "cli", "cli/create", "http")) {
+            assertDenied(() -> stranger.raw().get("/anna/" + path).block(SOON));
+            assertDenied(() -> stranger.raw().set("/anna/" + path, null).block(SOON));
+        }
+        stranger.raw().set("/anna/public", null).block(SOON);
+    }
+
+    @Test
+    void aStrangerCannotDeleteAClosedZnodeBelowTheOpenRoot() throws Exception {
+        FluxkeeperClient anna = client("anna:secret");
+        anna.raw().create(CreateSpec.of("/app").acl(MINE)).block(SOON);
+        ZooKeeper zooKeeper = peer.zooKeeper(event -> {});
+
+        assertDenied(() -> client().raw().delete("/app").block(SOON));
+        assertDenied(() -> client().raw().deleteSubtree("/app").blockLast(SOON));
+        assertThatThrownBy(() -> zooKeeper.delete("/app", -1)).isInstanceOf(KeeperException.NoAuthException.class);
+        anna.raw().delete("/app").block(SOON);
     }
 
     @Test
