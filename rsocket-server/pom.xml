@@ -328,6 +328,15 @@
                     <exclude>**/VersionedStateFiles*</exclude>
                   </excludes>
                 </filter>
+                <!-- Nothing uses the security provider or the PEM parser, but Netty would load both for any TLS. -->
+                <filter>
+                  <artifact>org.bouncycastle:*</artifact>
+                  <excludes>
+                    <exclude>org/bouncycastle/jce/provider/BouncyCastleProvider*</exclude>
+                    <exclude>org/bouncycastle/openssl/**</exclude>
+                    <exclude>META-INF/services/java.security.Provider</exclude>
+                  </excludes>
+                </filter>
               </filters>
             </configuration>
           </execution>

@@ -67,6 +67,6 @@ public record AccessSettings(
 
     /** Whether these settings reserve administration for operators. */
     public boolean isRestricted() {
-        return !operators.isEmpty() || !required.isEmpty() || secret != null;
+        return !operators.isEmpty() || !required.isEmpty();
     }
 }

@@ -201,7 +201,8 @@ public final class PeerAssembly implements PeerComponents {
                         config.access().isRestricted(),
                         isPeerPortExposed(config),
                         config.access().strict(),
-                        config.access().readOnlyMode()));
+                        config.access().readOnlyMode(),
+                        config.access().secret() != null));
         watchBudget = new WatchBudget(clientLimits(config).watchBytesMax(), new AtomicLong()::addAndGet);
         Replica replica = new Replica(
                 replicaConfig,

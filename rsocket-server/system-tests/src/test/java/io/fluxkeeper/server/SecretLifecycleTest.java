@@ -22,6 +22,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -166,6 +167,29 @@ class SecretLifecycleTest {
         } finally {
             restored.kill().block(SOON);
         }
+    }
+
+    /** The state of an open ensemble during its upgrade. */
+    @Test
+    void anInsecurePortServesAnonymousClientsButNotAsOperators() {
+        ensemble = EmbeddedEnsemble.start(
+                        1, peer -> peer.set(ConfigKey.SECRET, first.toString()).set(ConfigKey.INSECURE, "clients"))
+                .block(SOON);
+        FluxkeeperClient anonymous = connect(client -> client, 1);
+
+        anonymous.raw().create("/a", "open".getBytes(UTF_8)).block(SOON);
+
+        assertThat(connect(client -> client.secretFile(first), 1)
+                        .at("/a")
+                        .text()
+                        .block(SOON))
+                .isEqualTo("open");
+        assertThatThrownBy(() -> anonymous
+                        .admin()
+                        .members()
+                        .change(Map.of(2, "127.0.0.1:1:2"))
+                        .block(SOON))
+                .hasMessageContainingAll("this ensemble has a secret", "authenticate with --secret");
     }
 
     @Test

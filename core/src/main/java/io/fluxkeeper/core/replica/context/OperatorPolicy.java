@@ -29,9 +29,6 @@ public final class OperatorPolicy {
             + " without TLS: any process that reaches the port can impersonate an offline member and copy all data."
             + " Give the peers a secret, and remove the port from the key insecure";
 
-    private static final String HOW_TO_AUTHENTICATE =
-            "; authenticate with operator.token or as an identity in access.super";
-
     /** The condition under which an action is reserved for operators. */
     private enum Reserved {
         ALWAYS,
@@ -90,13 +87,13 @@ public final class OperatorPolicy {
             return null;
         }
         if (action.reserved == Reserved.ALWAYS) {
-            return new Denial(ErrorCode.NO_AUTH, "only operators may " + action.description + HOW_TO_AUTHENTICATE);
+            return new Denial(ErrorCode.NO_AUTH, "only operators may " + action.description + howToAuthenticate());
         }
         String reason = action.reserved == Reserved.ONCE_CLOSED ? whyClosed() : whyAccessControlled();
         if (reason != null) {
             return new Denial(
                     ErrorCode.NO_AUTH,
-                    reason + ", so only an operator may " + action.description + HOW_TO_AUTHENTICATE);
+                    reason + ", so only an operator may " + action.description + howToAuthenticate());
         }
         return caughtUp.getAsBoolean()
                 ? null
@@ -104,6 +101,11 @@ public final class OperatorPolicy {
                         ErrorCode.NOT_SERVING,
                         "this peer has not joined a quorum yet, so it cannot check your permission to "
                                 + action.description + "; try another peer");
+    }
+
+    private String howToAuthenticate() {
+        return "; authenticate with " + (local.secret() ? "--secret" : "operator.token")
+                + " or as an identity in access.super";
     }
 
     /** The most restricted action that a change of settings amounts to. */
@@ -143,6 +145,9 @@ public final class OperatorPolicy {
         Znode root = current.tree().get("/");
         if (current.enforcesAcls() && root != null && !isOpen(root.acl())) {
             return "the ACL of / is restricted";
+        }
+        if (local.secret()) {
+            return "this ensemble has a secret";
         }
         return local.restricted() ? "this peer is configured with access.super or access.required" : null;
     }

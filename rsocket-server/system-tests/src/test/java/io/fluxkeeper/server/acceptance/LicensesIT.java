@@ -31,6 +31,7 @@ class LicensesIT {
             "Apache", "TERMS AND CONDITIONS FOR USE, REPRODUCTION, AND DISTRIBUTION",
             "BSD", "Redistributions in binary form must reproduce the above copyright",
             "MIT", "Permission is hereby granted, free of charge",
+            "Bouncy Castle", "The Legion of the Bouncy Castle Inc.",
             "EPL-2.0", "THE ACCOMPANYING PROGRAM IS PROVIDED UNDER THE TERMS OF THIS ECLIPSE",
             "MPL 2.0", "This Source Code Form is subject to the terms of the Mozilla Public License, v. 2.0");
 

@@ -31,6 +31,7 @@ class SecurityIT extends Installation {
                 .set("tls.clients", "required")
                 .set("tls.clientCertificates", "required")
                 .set("access.super", "user:root,x509:CN=ann,O=Example")
+                .jvmOption("-Xlog:class+load:file=" + directory.resolve("classes.log"))
                 .launch();
         Object[] asAnn = {"--ca", ca, "--cert", certificates.of("ann,O=Example")};
         Object[] asBob = {"--ca", ca, "--cert", certificates.of("bob,O=Example")};
@@ -50,6 +51,11 @@ class SecurityIT extends Installation {
         assertThat(fluxkeeper("-c", peer.address(), "--ca", ca, "status").code())
                 .as("without a certificate")
                 .isNotZero();
+        assertThat(Files.readAllLines(directory.resolve("classes.log")))
+                .anyMatch(line -> line.contains(" io.netty.handler.ssl.SslHandler "))
+                .filteredOn(line -> line.contains(" org.bouncycastle."))
+                .as("loaded by a peer without a secret")
+                .isEmpty();
     }
 
     @Test
