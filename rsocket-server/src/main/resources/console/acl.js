@@ -125,7 +125,7 @@ async function saveDescendants(put, { path, changed, next }) {
       next = batch.next;
     }
   } catch (error) {
-    throw new Error(`Some znodes below ${path} still have their old ACL; save again. ${error.message}`);
+    throw new Error(`Some znodes below ${path} still have their old ACL; save again. ${error.message}`, { cause: error });
   } finally {
     $("progress").textContent = "";
   }

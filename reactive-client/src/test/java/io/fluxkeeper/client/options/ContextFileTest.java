@@ -88,7 +88,8 @@ class ContextFileTest {
     @Test
     void inlinePasswordIsRejectedAndNotEchoed() {
         assertThatThrownBy(() -> read("[a]\nauth = user:anna:secret".getBytes(UTF_8)))
-                .hasMessageContaining("line 2: auth must be NAME, user:NAME or digest:NAME; supply the password with password-file")
+                .hasMessageContaining(
+                        "line 2: auth must be NAME, user:NAME or digest:NAME; supply the password with password-file")
                 .hasMessageNotContaining("secret");
     }
 
