@@ -56,6 +56,7 @@ public final class FluxkeeperClientBuilder {
     private int pendingWritesMax = 10_000;
     private int pendingReadsMax = 10_000;
     private @Nullable PinnedLogin login;
+    private boolean sendsLogin = true;
     private boolean tlsEnabled;
     private @Nullable Path caFile;
     private Password keyPassword = Password.NONE;
@@ -196,7 +197,18 @@ public final class FluxkeeperClientBuilder {
      * @hidden
      */
     public FluxkeeperClientBuilder pinnedLogin(@Nullable PinnedLogin loaded) {
+        return pinnedLogin(loaded, true);
+    }
+
+    /**
+     * Like {@link #pinnedLogin(PinnedLogin)}. Not part of the API.
+     *
+     * @param logsIn false if the token or secret is only to verify the peers
+     * @hidden
+     */
+    public FluxkeeperClientBuilder pinnedLogin(@Nullable PinnedLogin loaded, boolean logsIn) {
         login = loaded;
+        sendsLogin = logsIn;
         return this;
     }
 
@@ -555,7 +567,7 @@ public final class FluxkeeperClientBuilder {
                 pendingWritesMax,
                 pendingReadsMax,
                 lasting,
-                Stream.concat(Stream.ofNullable(pinned).map(Credential::new), credentials.stream())
+                Stream.concat(Stream.ofNullable(sendsLogin ? pinned : null).map(Credential::new), credentials.stream())
                         .toList(),
                 pinned == null ? tls() : pinned.tls(),
                 observer,

@@ -102,12 +102,12 @@ public final class Authenticator {
         return accounts.register(connection);
     }
 
-    /** Closes the connections of operators whose secret has been retired. Thread-safe. */
-    public void closeRetiredOperators() {
+    /** Closes the connections of the secret's holders, so that they log in again after it has changed. Thread-safe. */
+    public void closeHoldersOfSecret() {
         accounts.connections()
                 .forEach(connection -> connection.outbox().loop().execute(() -> {
-                    if (connection.identities().hasRetiredToken()) {
-                        connection.close("the secret that this client authenticated with has been retired");
+                    if (connection.identities().hasTokenOfSecret()) {
+                        connection.close("the ensemble's secret has changed; connect again");
                     }
                 }));
     }

@@ -126,9 +126,9 @@ public final class Identities {
         return credentials.stream().anyMatch(accounts::isRevoked);
     }
 
-    /** Whether the client is an operator by a secret that has since been retired. */
-    boolean hasRetiredToken() {
-        return operatorToken != null && !operators.isToken(operatorToken);
+    /** Whether the client is an operator by the ensemble's secret. */
+    boolean hasTokenOfSecret() {
+        return operatorToken != null && !operators.isOwnToken(operatorToken);
     }
 
     private boolean authenticateOperator(byte[] token) {

@@ -91,8 +91,11 @@ public final class Operators {
     }
 
     public boolean isToken(byte[] credential) {
-        return token.length > 0 && MessageDigest.isEqual(token, credential)
-                || shared.stream().anyMatch(each -> MessageDigest.isEqual(each, credential));
+        return isOwnToken(credential) || shared.stream().anyMatch(each -> MessageDigest.isEqual(each, credential));
+    }
+
+    boolean isOwnToken(byte[] credential) {
+        return token.length > 0 && MessageDigest.isEqual(token, credential);
     }
 
     /** Whether the operator tokens come from a secret. */

@@ -515,7 +515,8 @@ public final class PeerAssembly implements PeerComponents {
                 ? () -> {}
                 : SecretSource.follow(secret, current -> {
                     front.operators().accept(current);
-                    front.users().closeRetiredOperators();
+                    tls.reloadNow(); // an operator who reconnects must see the current CA, for which it issues tokens
+                    front.users().closeHoldersOfSecret();
                 });
         Runnable stopReloading = () -> {
             tls.close();

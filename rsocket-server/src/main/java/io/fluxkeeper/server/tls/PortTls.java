@@ -46,7 +46,7 @@ public final class PortTls implements AutoCloseable {
     /** What a native client without TLS is told. Clients recognize "requires TLS". */
     public static final String TLS_REQUIRED =
             "this port requires TLS: connect with a token (--token-file, or token(...) in Java) or with --secret;"
-                    + " if the peers have their own certificates, with --tls, or with --ca and the CA certificate file";
+                    + " with a password, pass --ca and the output of 'fluxkeeper ca'; if the peers have their own certificates, --tls, or --ca and the CA certificate file";
 
     private static final String NAME = "fluxkeeper.tls";
     private static final String SSL_NAME = "fluxkeeper.ssl";
@@ -83,6 +83,13 @@ public final class PortTls implements AutoCloseable {
     public static PortTls of(ReloadingTlsContexts files, boolean plainAllowed, boolean certificatesRequired) {
         ClientAuth clients = certificatesRequired ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
         return new PortTls(new ReloadedTls(files, material -> material.forServer(clients, VERSION)), plainAllowed);
+    }
+
+    /** Checks the files ahead of the next periodic check. Blocks. */
+    public void reloadNow() {
+        if (tls != null) {
+            tls.source().reloadIfChanged();
+        }
     }
 
     /** Like {@link #of}, for a certificate from a {@link SecretSource}. A secret issues no certificates to clients. */

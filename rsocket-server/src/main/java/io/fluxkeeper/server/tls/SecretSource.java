@@ -5,7 +5,9 @@ import io.fluxkeeper.link.tls.Secret;
 import io.fluxkeeper.link.tls.TlsMaterial;
 import io.fluxkeeper.link.tls.TlsSource;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -15,18 +17,46 @@ import java.util.function.Consumer;
  * @param name the certificate's common name
  * @param hosts the names and addresses for which the certificate is valid
  */
-public record SecretSource(Path file, String name, List<String> hosts) implements TlsSource {
+public record SecretSource(Follower file, String name, List<String> hosts) implements TlsSource {
     /** How often the file is checked for a rotation. */
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
+    public SecretSource(Path file, String name, List<String> hosts) {
+        this(new Follower(file), name, hosts);
+    }
+
+    /** Reads the file, and accepts a change only if it is a step of a rotation. Any other would cut off all peers and clients. */
+    public static final class Follower {
+        private final Path path;
+        private List<X509Certificate> last = List.of();
+
+        Follower(Path path) {
+            this.path = path;
+        }
+
+        synchronized Secret read() {
+            Secret secret = Secret.read(path);
+            List<X509Certificate> next = secret.authorities().stream()
+                    .map(Secret.Authority::certificate)
+                    .toList();
+            if (!last.isEmpty() && Collections.disjoint(last, next)) {
+                throw new IllegalArgumentException(
+                        path + " now holds an unrelated secret. Put the previous one back, and change it with"
+                                + " 'fluxkeeper secret --rotate'. To replace it at once, restart all peers");
+            }
+            last = next;
+            return secret;
+        }
+    }
+
     @Override
     public List<Path> paths() {
-        return List.of(file);
+        return List.of(file.path);
     }
 
     @Override
     public TlsMaterial load() {
-        return Certificates.ofPeer(Secret.read(file), name, hosts);
+        return Certificates.ofPeer(file.read(), name, hosts);
     }
 
     /**
@@ -35,6 +65,7 @@ public record SecretSource(Path file, String name, List<String> hosts) implement
      * @return an action that stops this
      */
     public static Runnable follow(Path file, Consumer<Secret> listener) {
+        Follower follower = new Follower(file);
         TlsSource source = new TlsSource() {
             @Override
             public List<Path> paths() {
@@ -43,7 +74,7 @@ public record SecretSource(Path file, String name, List<String> hosts) implement
 
             @Override
             public TlsMaterial load() {
-                listener.accept(Secret.read(file));
+                listener.accept(follower.read());
                 return new TlsMaterial(null, List.of(), List.of());
             }
         };

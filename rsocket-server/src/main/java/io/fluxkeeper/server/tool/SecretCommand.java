@@ -60,6 +60,7 @@ final class SecretCommand extends Tool {
             if (authorities.size() > 1) { // dropping the older CA would cut off the clients that still use it
                 throw new UsageException(rotate + " is already being rotated; finish that with --retire first");
             }
+            System.err.println("fluxkeeper: copy this one file to every peer; each run of --rotate makes another CA");
             return Certificates.pem(List.of(Certificates.newAuthority(), authorities.getFirst()));
         }
         if (retire != null) {

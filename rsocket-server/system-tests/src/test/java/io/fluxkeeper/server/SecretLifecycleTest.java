@@ -9,9 +9,12 @@ import static org.awaitility.Awaitility.await;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.link.tls.Secret;
 import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.tls.SecretSource;
 import io.fluxkeeper.server.tool.Tools;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -77,7 +80,8 @@ class SecretLifecycleTest {
         application.raw().create("/session", null, CreateMode.EPHEMERAL).block(SOON);
         FluxkeeperClient former = connect(client -> client.secretFile(first).withoutSession(), 1);
 
-        write("of-two", tool("secret", "--rotate", first));
+        String rotated = tool("secret", "--rotate", first);
+        write("of-two", rotated);
         Path second = write("second", tool("secret", "--retire", ofTwo));
         for (int id = 1; id <= 2; id++) {
             int peer = id;
@@ -97,8 +101,9 @@ class SecretLifecycleTest {
         await().untilAsserted(() ->
                 assertThatThrownBy(() -> former.admin().users().list().count().block(SOON)));
         await().until(() -> !third.status().serving());
-        write("of-third", Files.readString(second));
+        write("of-third", rotated);
         await().until(() -> third.status().serving());
+        write("of-third", Files.readString(second));
 
         ensemble.restart(new PeerId(1)).flatMap(FluxkeeperServer::ready).block(SOON);
         ensemble.restart(new PeerId(2)).flatMap(FluxkeeperServer::ready).block(SOON);
@@ -190,6 +195,62 @@ class SecretLifecycleTest {
                         .change(Map.of(2, "127.0.0.1:1:2"))
                         .block(SOON))
                 .hasMessageContainingAll("this ensemble has a secret", "authenticate with --secret");
+    }
+
+    @Test
+    void aRunningPeerDoesNotTakeAnUnrelatedSecret() throws Exception {
+        SecretSource source = new SecretSource(first, "peer", List.of("localhost"));
+        source.load();
+        write("first", tool("secret", "--rotate", first));
+        source.load();
+
+        write("first", tool("secret"));
+
+        assertThatThrownBy(source::load).hasMessageContainingAll("unrelated secret", "--rotate");
+    }
+
+    @Test
+    void anOperatorWhoWasConnectedBeforeARotationIssuesTokensForTheNewCa() throws Exception {
+        ensemble = EmbeddedEnsemble.start(1, peer -> peer.set(ConfigKey.SECRET, first.toString()))
+                .block(SOON);
+        FluxkeeperClient operator = connect(client -> client.secretFile(first), 1);
+        operator.admin().users().add("anna", null).block(SOON);
+        String before = operator.admin().users().addToken("anna", "app").block(SOON);
+
+        write("first", tool("secret", "--rotate", first));
+
+        await().ignoreExceptions()
+                .until(() -> !operator.admin()
+                        .users()
+                        .addToken("anna", "app")
+                        .block(SOON)
+                        .endsWith(before.substring(before.lastIndexOf(':'))));
+    }
+
+    @Test
+    void aCommandWithAPasswordDoesNotAlsoActAsTheHolderOfTheEnvironmentsSecret() {
+        ensemble = EmbeddedEnsemble.start(1, peer -> peer.set(ConfigKey.SECRET, first.toString()))
+                .block(SOON);
+        connect(client -> client.secretFile(first), 1)
+                .admin()
+                .users()
+                .add("anna", "password")
+                .block(SOON);
+
+        ChildProcess.Result result = Launcher.java("-XX:TieredStopAtLevel=1")
+                .environment("FLUXKEEPER_SECRET_FILE", first.toString())
+                .main(
+                        "io.fluxkeeper.client.cli.Main",
+                        "-c",
+                        ensemble.addresses().getFirst(),
+                        "--timeout",
+                        "1m",
+                        "--auth",
+                        "anna:password",
+                        "whoami")
+                .run(SOON);
+
+        assertThat(result.output()).contains("user:anna").doesNotContain("super:");
     }
 
     @Test

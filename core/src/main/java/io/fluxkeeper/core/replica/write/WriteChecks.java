@@ -144,10 +144,10 @@ final class WriteChecks {
         }
     }
 
-    /** Whether an operator replaces a stored ACL, as is needed before wrong ones are enforced. */
+    /** Whether an operator restores a znode, or replaces a stored ACL as is needed before wrong ones are enforced. */
     private boolean isRepair(Operation operation) {
         Znode znode = operation instanceof Operation.SetAcl ? state.tree().get(operation.target()) : null;
-        return znode != null && !OperatorPolicy.isOpen(znode.acl()) && AccessRules.isSuper(identities);
+        return AccessRules.isSuper(identities) && (znode == null || !OperatorPolicy.isOpen(znode.acl()));
     }
 
     /** Returns the operations as they are logged. */

@@ -79,7 +79,7 @@ final class ExportCommand extends ServiceCommand {
             if (past == null) {
                 spoolPresent(service, client, lines);
             } else {
-                spoolPast(past, lines);
+                spoolPast(past, service.awaitEnd(PastAcls.of(past, path)), lines);
             }
             if (reportOmissions(client) && strict) {
                 environment()
@@ -122,7 +122,7 @@ final class ExportCommand extends ServiceCommand {
     }
 
     /** A value that is not kept fails the export before anything is printed. */
-    private void spoolPast(PastTree past, SpooledLines lines) throws IOException {
+    private void spoolPast(PastTree past, PastAcls since, SpooledLines lines) throws IOException {
         try (BlockingFluxIterator<PastEntry> entries =
                 new BlockingFluxIterator<>(past.entries(path.value(), PastEntries.ALL_LEVELS, true), AHEAD)) {
             while (entries.hasNext()) {
@@ -132,7 +132,7 @@ final class ExportCommand extends ServiceCommand {
                     continue;
                 }
                 PastZnode then = PastEntries.znode(entry);
-                ZnodeTraits traits = ZnodeTraits.of(then);
+                ZnodeTraits traits = since.traitsOf(entry.path(), then);
                 if (Acls.isMasked(traits.acl())) {
                     masked.add(entry.path().value());
                 }

@@ -208,9 +208,14 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
                 peers,
                 timeout,
                 credentials(),
-                builder -> tls.accept(builder.pinnedLogin(token.login())),
+                builder -> tls.accept(builder.pinnedLogin(token.login(), logsInWithToken())),
                 console(),
                 System::nanoTime);
+    }
+
+    /** A caller who names a user must not also act as whoever the environment's token or secret belongs to. */
+    private boolean logsInWithToken() {
+        return auth == null || auth.isEmpty() || tokenFile != null || secret != null;
     }
 
     private void loadToken(Map<String, String> environment) {
@@ -288,7 +293,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
                             : () -> first);
         }
         Supplier<String> unpinned = token.unpinned();
-        if (unpinned != null) {
+        if (unpinned != null && logsInWithToken()) {
             credentials.put(unpinned.get().contains(":") ? "user" : "super", unpinned);
         }
         return credentials;

@@ -151,27 +151,28 @@ final class SubtreeCopy {
     /** Copies the subtree as it was. Nothing is written unless every znode can be copied. */
     void run(PastTree past) throws InterruptedException {
         int depth = plan.depth == null ? PastEntries.ALL_LEVELS : plan.depth;
+        PastAcls since = sourceService.awaitEnd(PastAcls.of(past, plan.from));
         readDestination();
         sourceService.awaitEnd(past.entries(plan.from.value(), depth, false)
-                .concatMap(
-                        entry -> requireCopiable(entry.path(), pastTraits(entry).acl()))
+                .concatMap(entry ->
+                        requireCopiable(entry.path(), pastTraits(entry, since).acl()))
                 .count());
         try (BlockingFluxIterator<PastEntry> entries =
                 new BlockingFluxIterator<>(past.entries(plan.from.value(), depth, true), AHEAD)) {
             while (entries.hasNext()) {
                 PastEntry entry = entries.next();
                 PastZnode then = PastEntries.znode(entry);
-                add(entry.path(), true, then.data(), then.sequence(), pastTraits(entry));
+                add(entry.path(), true, then.data(), then.sequence(), pastTraits(entry, since));
             }
         }
         finish(Zxid.ZERO);
     }
 
-    private static ZnodeTraits pastTraits(PastEntry entry) {
+    private static ZnodeTraits pastTraits(PastEntry entry, PastAcls since) {
         if (entry.status() == PastEntry.Status.DENIED) {
             throw unreadable(entry.path());
         }
-        return ZnodeTraits.of(PastEntries.znode(entry));
+        return since.traitsOf(entry.path(), PastEntries.znode(entry));
     }
 
     private void readDestination() throws InterruptedException {

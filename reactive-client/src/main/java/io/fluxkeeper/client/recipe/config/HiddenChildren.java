@@ -7,15 +7,13 @@ import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.support.ObservedData;
 import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.HashMap;
-import java.util.Map;
+import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -24,10 +22,11 @@ final class HiddenChildren {
     private static final int READS_IN_FLIGHT_MAX = 32;
 
     private final FluxkeeperClient client;
-    private final Predicate<ZnodePath> isField;
+    private final ZnodePath top;
+    private final Type type;
 
-    /** The number of children, hidden or not, of the znodes that have had an event since the last state. */
-    private final Map<ZnodePath, Integer> childCounts = new ConcurrentHashMap<>();
+    /** The znodes at or above which there has been an event since the last state. */
+    private final Set<ZnodePath> touched = ConcurrentHashMap.newKeySet();
 
     private volatile Zxid observed = Zxid.ZERO;
 
@@ -36,19 +35,21 @@ final class HiddenChildren {
 
     private record Finding(ZnodePath znode, boolean hidden) {}
 
-    /** @param isField whether a znode would fill a field of the setting's type */
-    HiddenChildren(FluxkeeperClient client, Predicate<ZnodePath> isField) {
+    HiddenChildren(FluxkeeperClient client, ZnodePath top, Type type) {
         this.client = client;
-        this.isField = isField;
+        this.top = top;
+        this.type = type;
     }
 
     void onEvent(TreeEvent event) {
         if (event instanceof TreeEvent.OfZnode znode) {
-            Stat stat = znode.stat();
-            if (stat == null || stat.numChildren() == 0) {
-                childCounts.remove(znode.path());
-            } else {
-                childCounts.put(znode.path(), stat.numChildren());
+            if (znode.stat() == null) {
+                touched.remove(znode.path());
+            }
+            for (ZnodePath at = znode.stat() == null ? znode.path().parent() : znode.path();
+                    at != null && top.contains(at);
+                    at = at.parent()) {
+                touched.add(at);
             }
         }
         if (!(event instanceof TreeEvent.Reset)) {
@@ -77,17 +78,13 @@ final class HiddenChildren {
                 });
     }
 
-    /** Lists the znodes that have more children than the observation shows. */
+    /** Lists the changed objects that lack a field, because the creation of an unreadable znode causes no event. */
     private Flux<ZnodePath> unseenFields(SortedMap<ZnodePath, byte[]> znodes) {
-        Map<ZnodePath, Integer> unseen = new HashMap<>(childCounts);
-        unseen.keySet().retainAll(znodes.keySet());
-        if (unseen.isEmpty()) {
-            return Flux.empty();
-        }
-        unseen.forEach(childCounts::remove);
-        znodes.keySet()
-                .forEach(znode -> unseen.computeIfPresent(znode.parent(), (_, count) -> count > 1 ? count - 1 : null));
-        return Flux.fromIterable(unseen.keySet())
+        List<ZnodePath> changed =
+                touched.stream().filter(znodes::containsKey).sorted().toList();
+        changed.forEach(touched::remove);
+        return Flux.fromIterable(changed)
+                .filter(znode -> SubtreeJson.lacksField(top, type, znode, znodes))
                 .flatMap(
                         parent -> client.at(parent.value())
                                 .childNames()
@@ -96,7 +93,7 @@ final class HiddenChildren {
                                 .retryWhen(Retries.of("a listing of " + parent))
                                 .map(parent::child),
                         READS_IN_FLIGHT_MAX)
-                .filter(isField);
+                .filter(znode -> SubtreeJson.isField(top, type, znode));
     }
 
     /** Empty if the znode did not exist at that zxid. An outage must not look like that, so the read is repeated. */

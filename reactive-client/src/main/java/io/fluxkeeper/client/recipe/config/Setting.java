@@ -102,7 +102,7 @@ public final class Setting<T> {
         return Flux.defer(() -> {
             SettingCodec<T> codec = codec(client);
             AtomicReference<@Nullable T> last = new AtomicReference<>();
-            HiddenChildren hidden = new HiddenChildren(client, znode -> SubtreeJson.isField(path, type, znode));
+            HiddenChildren hidden = new HiddenChildren(client, path, type);
             MapEntries<T> entries = new MapEntries<>(codec, onInvalid);
             Flux<TreeEvent> events = RetryPolicy.observe(client, spec.includingData());
             return (tree

@@ -15,11 +15,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Writes a subtree as one JSON document. Leaves are copied verbatim, because parsing a number before its field's type
@@ -58,6 +61,22 @@ final class SubtreeJson {
     static boolean isField(ZnodePath top, Type type, ZnodePath znode) {
         JavaType owner = typeAt(top, type, Objects.requireNonNull(znode.parent()));
         return !owner.isMapLikeType() && !fieldTypes(owner).apply(znode.name()).equals(TypeFactory.unknownType());
+    }
+
+    /** Whether the znode becomes an object from its children, and has none for one of that object's fields. */
+    static boolean lacksField(ZnodePath top, Type type, ZnodePath znode, SortedMap<ZnodePath, byte[]> znodes) {
+        List<ZnodePath> children = childrenOf(znode, znodes);
+        if (children.isEmpty() && Objects.requireNonNull(znodes.get(znode)).length > 0) {
+            return false;
+        }
+        JavaType object = typeAt(top, type, znode);
+        Set<String> present = children.stream()
+                .map(child -> withoutSeparators(child.name()).toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
+        return !object.isContainerType()
+                && TYPES.getDeserializationConfig().introspect(object).findProperties().stream()
+                        .anyMatch(field -> !present.contains(
+                                withoutSeparators(field.getName()).toLowerCase(Locale.ROOT)));
     }
 
     private static JavaType typeAt(ZnodePath top, Type type, ZnodePath znode) {

@@ -96,6 +96,25 @@ class AclCommandsTest {
     }
 
     @Test
+    void aCopyOfThePastIsAsClosedAsItsSourceHasBecome() {
+        ok("create -p /past/deleted x");
+        long then = admin.raw()
+                .create("/past/kept", new byte[1])
+                .block(SOON)
+                .stat()
+                .czxid()
+                .value();
+        ok(DORA + "setacl -R /past auth::cdrwa");
+        ok(DORA + "delete /past/deleted");
+        String at = "--at 0x" + Long.toHexString(then);
+
+        ok(DORA + "cp -r " + at + " /past /past-copy");
+
+        assertThat(List.of(acl("/past-copy/kept"), acl("/past-copy/deleted"))).containsOnly(acl("/past"));
+        assertThat(ok(DORA + "export " + at + " /past")).hasLineCount(3).doesNotContain("anyone");
+    }
+
+    @Test
     void setaclMakesTheUserChooseIfItCannotSeeTheDescendants() {
         ok("create -p /unlisted/child");
         ok(operator + "setacl --only /unlisted world:anyone:a");

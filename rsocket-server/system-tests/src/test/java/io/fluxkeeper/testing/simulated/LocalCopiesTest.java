@@ -210,6 +210,26 @@ class LocalCopiesTest {
     }
 
     @Test
+    void aFieldThatIsCreatedUnreadableIsNoAbsentField() {
+        simulate((ensemble, client) -> {
+            ensemble.await(client.at("/range/low").put(1));
+            List<Range> seen = new ArrayList<>();
+            List<String> reported = new ArrayList<>();
+            Setting.of("/range", Range.class)
+                    .whenInvalid(invalid -> reported.add(invalid.getMessage()))
+                    .treeValues(client)
+                    .subscribe(seen::add);
+            ensemble.runUntil(() -> !seen.isEmpty());
+
+            ensemble.await(client.at("/range/high").create(100, spec -> spec.acl(UNREADABLE)));
+            ensemble.await(client.at("/range/low").set(2));
+            ensemble.runUntil(() -> !reported.isEmpty() || seen.size() > 1);
+
+            assertThat(seen).containsExactly(new Range(1, 0));
+        });
+    }
+
+    @Test
     void aCacheFailsBeforeItIsReady() {
         simulate((ensemble, client) -> {
             ensemble.await(client.at("/a/b").put(5));
