@@ -164,7 +164,9 @@ final class UpgradeOperator {
     private Map<String, Long> raise() {
         Map<String, Long> raise = new TreeMap<>(
                 Map.of(SemanticsVersion.SETTING, (long) NEWEST, "containerCheckMillis", CONTAINER_CHECK_MILLIS));
-        raise.put("enforceAcls", simulation.has(Scenario.ACLS) ? 1L : 0L);
+        boolean enforced = simulation.has(Scenario.ACLS)
+                || simulation.model().access(List.of()).enforced();
+        raise.put("enforceAcls", enforced ? 1L : 0L);
         if (simulation.has(Scenario.DAMAGE_WITHOUT_QUORUM)) {
             raise.put(SettingDefinition.UNDO_BYTES_MAX, UNDO_BYTES_MAX);
         }
