@@ -135,7 +135,7 @@ final class RandomChanges {
             Zxid zxid = anna.raw()
                     .multi(List.of(
                             new Operation.DeleteSubtree(path, true),
-                            new Operation.Create(path.value(), bytes(value), CreateMode.PERSISTENT, null)))
+                            new Operation.Create(path.value(), bytes(value), CreateMode.PERSISTENT, List.of(Acl.OPEN))))
                     .as(waiter::await)
                     .zxid();
             model.tree.keySet().removeIf(path::contains);
@@ -195,7 +195,7 @@ final class RandomChanges {
                 .create(CreateSpec.of(path.value())
                         .data(bytes(value))
                         .mode(mode)
-                        .acl(acl)
+                        .acl(acl == null ? List.of(Acl.OPEN) : acl)
                         .timeToLive(kind.equals("ttl") ? TTL : null))
                 .as(waiter::await)
                 .stat();

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -72,11 +73,16 @@ class ComparisonTest {
     /** Has {@code zookeeper.strictAccess: false}, and so deletes by ZooKeeper's rule. */
     private static FluxkeeperServer lenient;
 
+    /** The other scenarios advance the sequence numbers below the root of {@link #real}. */
+    private static RealZooKeeper besideLenient;
+
     @BeforeAll
     static void start() throws Exception {
         CompletableFuture<FluxkeeperServer> starting = startOurs("ours", true);
         CompletableFuture<FluxkeeperServer> startingLenient = startOurs("lenient", false);
         real = new RealZooKeeper(directory, 0, "zookeeper.extendedTypesEnabled=true");
+        besideLenient = new RealZooKeeper(
+                Files.createDirectory(directory.resolve("beside")), 0, "zookeeper.extendedTypesEnabled=true");
         ours = starting.join();
         lenient = startingLenient.join();
         checkContainersEvery(CONTAINER_CHECK_MILLIS, ours);
@@ -109,6 +115,7 @@ class ComparisonTest {
         real.close();
         ours.stop().block(SOON);
         lenient.stop().block(SOON);
+        besideLenient.close();
     }
 
     static Stream<Scenario> scenarios() {
@@ -138,7 +145,7 @@ class ComparisonTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void withoutStrictAccessRandomAclsWorkAsInZooKeeper(long seed) {
-        compare(RandomScenario.withAcls(seed, 2 * STEPS), real, lenient);
+        compare(RandomScenario.withAcls(seed, 2 * STEPS), besideLenient, lenient);
     }
 
     static void compare(Scenario scenario, RealZooKeeper real, FluxkeeperServer ours) {
