@@ -141,7 +141,7 @@ class ClientListenerTest {
                 ErrorCode.UNKNOWN_ROUTE,
                 "unknown route \"znode.explode\"; routes: session.(open|heartbeat|close|znodes), "
                         + "znode.(create|get|set|delete|exists|children|unpin|multi|when|sync|reads|list|history), "
-                        + "subtree.(past|delete), acl.(get|set), auth, whoami, watch, observe, lock, consume, ensemble.(status|members|handover), "
+                        + "subtree.(past|delete), acl.(get|set|check), auth, whoami, watch, observe, lock, consume, ensemble.(status|members|handover), "
                         + "settings.(list|change), peer.(clients|measure|load|relay|readonly), pipeline, pipeline.compact");
         assertRefused(
                 client,
@@ -150,7 +150,7 @@ class ClientListenerTest {
                 "unknown route \"znode?" + "x".repeat(20 - "znode?".length())
                         + "\"; routes: session.(open|heartbeat|close|znodes), "
                         + "znode.(create|get|set|delete|exists|children|unpin|multi|when|sync|reads|list|history), "
-                        + "subtree.(past|delete), acl.(get|set), auth, whoami, watch, observe, lock, consume, ensemble.(status|members|handover), "
+                        + "subtree.(past|delete), acl.(get|set|check), auth, whoami, watch, observe, lock, consume, ensemble.(status|members|handover), "
                         + "settings.(list|change), peer.(clients|measure|load|relay|readonly), pipeline, pipeline.compact");
         assertRefused(
                 client,
