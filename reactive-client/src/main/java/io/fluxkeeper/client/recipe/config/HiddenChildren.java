@@ -81,7 +81,7 @@ final class HiddenChildren {
     /** Lists the changed objects that lack a field, because the creation of an unreadable znode causes no event. */
     private Flux<ZnodePath> unseenFields(SortedMap<ZnodePath, byte[]> znodes) {
         List<ZnodePath> changed =
-                touched.stream().filter(znodes::containsKey).sorted().toList();
+                touched.stream().filter(znodes.keySet()::contains).sorted().toList();
         changed.forEach(touched::remove);
         return Flux.fromIterable(changed)
                 .filter(znode -> SubtreeJson.lacksField(top, type, znode, znodes))
