@@ -80,7 +80,8 @@ final class AccessRows {
                 creates,
                 NONE,
                 s -> create(s.znode, CreateMode.PERSISTENT_SEQUENTIAL, Set.of(CreateOption.LONG_SEQUENCE)));
-        for (CreateOption option : List.of(CreateOption.INHERIT_ACL, CreateOption.CREATORS_ACL)) {
+        for (CreateOption option :
+                List.of(CreateOption.INHERIT_ACL, CreateOption.CREATORS_ACL, CreateOption.RESTORED_ACL)) {
             write(
                     "create with " + option,
                     creates,

@@ -230,7 +230,17 @@ class ClosedZnodesTest {
                 .isEqualTo(ErrorCode.INVALID_ACL);
 
         assertThat(write(ANNA, create("/new", List.of(Acl.OPEN)))).isNull();
-        assertThat(write(Identity.SUPER, create("/undeleted", ANNAS))).isNull();
+        assertThat(write(Identity.SUPER, create("/imported", ANNAS))).isEqualTo(ErrorCode.INVALID_ACL);
+        assertThat(write(
+                        ANNA,
+                        new Operation.Create(
+                                "/undeleted",
+                                null,
+                                CreateMode.PERSISTENT,
+                                ANNAS,
+                                null,
+                                Set.of(CreateOption.RESTORED_ACL))))
+                .isNull();
         assertThat(write(Identity.SUPER, new Operation.SetAcl(ZnodePath.of("/open/anna"), other, -1)))
                 .as("a repair")
                 .isNull();

@@ -385,10 +385,7 @@ public sealed interface ClientRequest {
 
         R onListOwned(ListOwned request, int bytesMax);
 
-        /** Has a default, so that visitors written for earlier releases still compile. */
-        default R onCheckAcl(CheckAcl request) {
-            throw new UnsupportedOperationException("this visitor does not handle acl.check");
-        }
+        R onCheckAcl(CheckAcl request);
     }
 
     /**

@@ -42,10 +42,7 @@ public sealed interface Condition {
 
         R onData(C on, Data condition);
 
-        /** Has a default, so that visitors written for earlier releases still compile. */
-        default R onUnchanged(C on, Unchanged condition) {
-            throw new UnsupportedOperationException("this visitor does not handle the condition 'unchanged'");
-        }
+        R onUnchanged(C on, Unchanged condition);
     }
 
     /**

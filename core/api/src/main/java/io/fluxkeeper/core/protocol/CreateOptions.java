@@ -23,11 +23,13 @@ final class CreateOptions {
     private static final int LONG_SEQUENCE = 4;
     private static final int INHERIT_ACL = 8;
     private static final int CREATORS_ACL = 16;
-    private static final int ALL = PARENTS | OR_GET | LONG_SEQUENCE | INHERIT_ACL | CREATORS_ACL;
+    private static final int RESTORED_ACL = 32;
+    private static final int LOGGED = PARENTS | OR_GET | LONG_SEQUENCE | INHERIT_ACL | CREATORS_ACL;
 
     /** Every combination by its byte, so that a create allocates no set. */
-    private static final List<Set<CreateOption>> SETS =
-            IntStream.rangeClosed(0, ALL).mapToObj(CreateOptions::decode).toList();
+    private static final List<Set<CreateOption>> SETS = IntStream.rangeClosed(0, LOGGED | RESTORED_ACL)
+            .mapToObj(CreateOptions::decode)
+            .toList();
 
     private CreateOptions() {}
 
@@ -61,6 +63,10 @@ final class CreateOptions {
         return SETS.get(toByte(options) & ~(INHERIT_ACL | CREATORS_ACL));
     }
 
+    static Set<CreateOption> logged(@Nullable Set<CreateOption> options) {
+        return SETS.get(toByte(options) & LOGGED);
+    }
+
     static int toByte(@Nullable Set<CreateOption> options) {
         if (options == null) {
             return 0;
@@ -69,11 +75,12 @@ final class CreateOptions {
                 | (options.contains(CreateOption.OR_GET) ? OR_GET : 0)
                 | (options.contains(CreateOption.LONG_SEQUENCE) ? LONG_SEQUENCE : 0)
                 | (options.contains(CreateOption.INHERIT_ACL) ? INHERIT_ACL : 0)
-                | (options.contains(CreateOption.CREATORS_ACL) ? CREATORS_ACL : 0);
+                | (options.contains(CreateOption.CREATORS_ACL) ? CREATORS_ACL : 0)
+                | (options.contains(CreateOption.RESTORED_ACL) ? RESTORED_ACL : 0);
     }
 
     static Set<CreateOption> ofByte(int options) {
-        if (options > ALL) {
+        if (options > LOGGED) {
             throw new UnknownFormatException("unknown option flags " + options + " in a create operation");
         }
         return SETS.get(options);
@@ -95,6 +102,9 @@ final class CreateOptions {
         }
         if ((options & CREATORS_ACL) != 0) {
             set.add(CreateOption.CREATORS_ACL);
+        }
+        if ((options & RESTORED_ACL) != 0) {
+            set.add(CreateOption.RESTORED_ACL);
         }
         return Collections.unmodifiableSet(set);
     }

@@ -108,10 +108,7 @@ public sealed interface Operation
 
         @Nullable R onSetAcl(C on, SetAcl operation);
 
-        /** Has a default, so that visitors written for earlier releases still compile. */
-        default @Nullable R onRecipe(C on, RecipeOperation operation) {
-            throw new UnsupportedOperationException("this visitor does not handle the operation " + operation.name());
-        }
+        @Nullable R onRecipe(C on, RecipeOperation operation);
     }
 
     /**
@@ -199,6 +196,13 @@ public sealed interface Operation
         /** Returns the form in which the create of an open znode is logged: without an ACL, and without the options that inherit one. */
         public Create open() {
             return new Create(path, data, mode, null, ttl, CreateOptions.notInheriting(options));
+        }
+
+        /** Returns this create without {@link CreateOption#RESTORED_ACL}, which only the client's own peer reads. */
+        public Create logged() {
+            return has(CreateOption.RESTORED_ACL)
+                    ? new Create(path, data, mode, acl, ttl, CreateOptions.logged(options))
+                    : this;
         }
 
         public boolean has(CreateOption option) {

@@ -60,7 +60,10 @@ final class RestoredAcl {
         List<Acl> wider = new ArrayList<>(acl);
         wider.add(new Acl(Acl.ADMIN, Identity.ANYONE));
         List<Operation> operations = new ArrayList<>(creation);
-        operations.set(0, new Operation.Create(create.path(), create.data(), create.mode(), wider, create.ttl()));
+        operations.set(
+                0,
+                new Operation.Create(
+                        create.path(), create.data(), create.mode(), wider, create.ttl(), create.options()));
         operations.add(new Operation.SetAcl(counter.path(), forRequest(acl), Operation.ANY_VERSION));
         return operations;
     }

@@ -47,7 +47,8 @@ public record RevertWrite(
 
     private Operation withData(Operation operation, byte @Nullable [] data) {
         if (operation instanceof Operation.Create create) {
-            return new Operation.Create(create.path(), data, create.mode(), create.acl(), create.ttl());
+            return new Operation.Create(
+                    create.path(), data, create.mode(), create.acl(), create.ttl(), create.options());
         }
         return operation instanceof Operation.SetData
                 ? new Operation.SetData(path, data, Operation.ANY_VERSION)

@@ -11,6 +11,7 @@ import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,7 +211,8 @@ final class ZnodeRestorer {
         List<Acl> acl = requireWritable(node.entry, aclFor(node.entry, then));
         CreateMode mode = then.container() ? CreateMode.CONTAINER : CreateMode.PERSISTENT;
         List<Operation> operations = new ArrayList<>();
-        operations.add(new Operation.Create(path.value(), null, mode, acl, then.ttlMillis()));
+        operations.add(new Operation.Create(
+                path.value(), null, mode, acl, then.ttlMillis(), Set.of(CreateOption.RESTORED_ACL)));
         raiseVersions(node.entry, then, operations);
         raiseCounter(node, then, 0, operations);
         writes.add(

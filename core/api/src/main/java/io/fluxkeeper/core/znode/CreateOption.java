@@ -21,5 +21,11 @@ public enum CreateOption {
     INHERIT_ACL,
 
     /** Like {@link #INHERIT_ACL}, but an entry that may create children gets all permissions, except an ADMIN that would reveal another entry's digest. This suits the top of a new subtree. */
-    CREATORS_ACL
+    CREATORS_ACL,
+
+    /**
+     * Brings back a znode with the ACL that it had, as a revert does. An ensemble that does not enforce ACLs then stores this one, instead of
+     * refusing it. The option is not logged.
+     */
+    RESTORED_ACL
 }

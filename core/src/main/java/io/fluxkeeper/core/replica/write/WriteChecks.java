@@ -12,6 +12,7 @@ import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Acls;
+import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Users;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ final class WriteChecks {
     /** Returns why the operations are rejected; null if they are valid. */
     @Nullable WriteRejection check(List<Operation> operations) {
         for (Operation operation : operations) {
-            WriteRejection refusal = check(operation);
+            WriteRejection refusal = check(operation, operations);
             if (refusal != null) {
                 return refusal;
             }
@@ -85,7 +86,7 @@ final class WriteChecks {
         return null;
     }
 
-    private @Nullable WriteRejection check(Operation operation) {
+    private @Nullable WriteRejection check(Operation operation, List<Operation> transaction) {
         String path = operation.target();
         String invalid = operation instanceof RecipeOperation recipe ? RecipeChecks.violation(recipe) : null;
         if (invalid != null) {
@@ -108,7 +109,7 @@ final class WriteChecks {
             return quota;
         }
         List<Acl> acl = operation.newAcl();
-        String violation = acl == null ? null : validateAcl(operation, acl);
+        String violation = acl == null ? null : validateAcl(operation, acl, transaction);
         return violation == null ? null : new WriteRejection(ErrorCode.INVALID_ACL, path, violation);
     }
 
@@ -127,13 +128,17 @@ final class WriteChecks {
         return denial == null ? null : new WriteRejection(denial.code(), path, denial.message());
     }
 
-    private @Nullable String validateAcl(Operation operation, List<Acl> acl) {
+    private @Nullable String validateAcl(Operation operation, List<Acl> acl, List<Operation> transaction) {
         String violation = Acls.validate(acl, identities);
         if (violation != null) {
             return violation;
         }
         // ZooKeeper's clients expect skipACL to accept their ACLs.
-        if (!state.enforcesAcls() && !zooKeeperClient && !OperatorPolicy.isOpen(acl) && !isRepair(operation)) {
+        if (!state.enforcesAcls()
+                && !zooKeeperClient
+                && !OperatorPolicy.isOpen(acl)
+                && !isRepair(operation)
+                && !restores(transaction, operation.target())) {
             return NOT_ENFORCED;
         }
         try {
@@ -144,10 +149,17 @@ final class WriteChecks {
         }
     }
 
-    /** Whether an operator restores a znode, or replaces a stored ACL as is needed before wrong ones are enforced. */
+    /** Whether an operator replaces a stored ACL, as is needed before wrong ones are enforced. */
     private boolean isRepair(Operation operation) {
         Znode znode = operation instanceof Operation.SetAcl ? state.tree().get(operation.target()) : null;
-        return AccessRules.isSuper(identities) && (znode == null || !OperatorPolicy.isOpen(znode.acl()));
+        return znode != null && !OperatorPolicy.isOpen(znode.acl()) && AccessRules.isSuper(identities);
+    }
+
+    private static boolean restores(List<Operation> transaction, String path) {
+        return transaction.stream()
+                .anyMatch(operation -> operation instanceof Operation.Create create
+                        && create.has(CreateOption.RESTORED_ACL)
+                        && create.path().equals(path));
     }
 
     /** Returns the operations as they are logged. */
@@ -161,7 +173,7 @@ final class WriteChecks {
         }
         List<Operation> resolved = new ArrayList<>(operations.size());
         for (Operation operation : operations) {
-            resolved.add(resolved(operation));
+            resolved.add(resolved(operation instanceof Operation.Create create ? create.logged() : operation));
         }
         return resolved;
     }
