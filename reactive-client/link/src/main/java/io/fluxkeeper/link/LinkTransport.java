@@ -126,7 +126,7 @@ public final class LinkTransport implements ClientTransport {
                     if (tcp.isDisposed()) { // closed immediately, e.g. by a port forwarder without a backend
                         sink.error(new ClosedChannelException());
                     } else {
-                        serverChain = ClientTls.serverChain(tcp.channel());
+                        serverChain = ClientTls.remoteChain(tcp.channel());
                         sink.next(withKeepAlive.apply(tcp));
                     }
                 });

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.tls;
 
+import io.fluxkeeper.link.tls.ClientTls;
 import io.fluxkeeper.link.tls.TlsMaterial;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -11,9 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,18 +46,15 @@ final class RetiredLinks {
             protected void initHandler(SslHandler handler) {
                 handler.handshakeFuture().addListener(done -> {
                     if (done.isSuccess()) {
-                        add((Channel) done.getNow(), handler.engine());
+                        add((Channel) done.getNow());
                     }
                 });
             }
         };
     }
 
-    private void add(Channel channel, SSLEngine engine) throws SSLPeerUnverifiedException {
-        List<X509Certificate> chain = Stream.of(engine.getSession().getPeerCertificates())
-                .map(X509Certificate.class::cast)
-                .toList();
-        open.put(channel, new Remote(chain, null));
+    private void add(Channel channel) {
+        open.put(channel, new Remote(ClientTls.remoteChain(channel), null));
         channel.closeFuture().addListener(closed -> open.remove(channel));
     }
 

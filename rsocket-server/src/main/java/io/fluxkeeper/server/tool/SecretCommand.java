@@ -1,17 +1,15 @@
 package io.fluxkeeper.server.tool;
 
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.link.file.OwnerOnly;
 import io.fluxkeeper.link.tls.Secret;
 import io.fluxkeeper.link.tls.Secret.Authority;
 import io.fluxkeeper.server.migration.Tool;
 import io.fluxkeeper.server.tls.Certificates;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,8 +27,6 @@ import picocli.CommandLine.Option;
         })
 final class SecretCommand extends Tool {
     static final String NAME = "secret";
-
-    private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
 
     @Option(names = "--rotate", paramLabel = "FILE", description = "Print a new secret that still accepts this one.")
     private @Nullable Path rotate;
@@ -50,7 +46,7 @@ final class SecretCommand extends Tool {
             throw new UsageException("pass only one of --rotate, --retire and --operator-token");
         }
         String text = text();
-        hideOutputFile();
+        OwnerOnly.restrictStandardOutput();
         text.lines().forEach(out::println);
     }
 
@@ -69,20 +65,5 @@ final class SecretCommand extends Tool {
         return operatorToken == null
                 ? Certificates.newSecret()
                 : Secret.read(operatorToken).authorities().getFirst().operatorToken();
-    }
-
-    /** A shell usually creates the target of a redirection readable by all users. */
-    private static void hideOutputFile() {
-        try {
-            if (Files.isRegularFile(STANDARD_OUTPUT)) {
-                Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(STANDARD_OUTPUT);
-                if (permissions.contains(PosixFilePermission.OTHERS_READ)) {
-                    Files.setPosixFilePermissions(
-                            STANDARD_OUTPUT, Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE));
-                }
-            }
-        } catch (IOException | UnsupportedOperationException refused) {
-            System.err.println("fluxkeeper: warning: other users may be able to read the output file: " + refused);
-        }
     }
 }

@@ -213,7 +213,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
                 System::nanoTime);
     }
 
-    /** A caller who names a user must not also act as whoever the environment's token or secret belongs to. */
+    /** With --auth, a token or secret from the environment only verifies the peer, and is not sent as a login. */
     private boolean logsInWithToken() {
         return auth == null || auth.isEmpty() || tokenFile != null || secret != null;
     }

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Keeps other local users from reading a file that holds the data of closed znodes. */
+/** Keeps other local users from reading a file that holds a secret or the data of closed znodes. */
 public final class OwnerOnly {
     private OwnerOnly() {}
 
@@ -22,7 +22,7 @@ public final class OwnerOnly {
         try {
             restrict(Path.of("/dev/fd/1"));
         } catch (IOException notOurs) {
-            // Another user owns the file, or the mount fixes its permissions. They have chosen who may read it.
+            System.err.println("fluxkeeper: warning: other users may be able to read the output file: " + notOurs);
         }
     }
 }

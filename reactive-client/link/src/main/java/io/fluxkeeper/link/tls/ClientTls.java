@@ -48,8 +48,8 @@ public record ClientTls(
         return Mono.<Void>fromRunnable(reload).subscribeOn(Schedulers.boundedElastic());
     }
 
-    /** Returns the chain that the server has presented in a completed handshake; empty for a plaintext channel. */
-    public static List<X509Certificate> serverChain(Channel channel) {
+    /** Returns the chain that the other end has presented in a completed handshake; empty for a plaintext channel. */
+    public static List<X509Certificate> remoteChain(Channel channel) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         try {
             return handler == null
