@@ -80,7 +80,7 @@ final class CreateOptions {
     }
 
     static Set<CreateOption> ofByte(int options) {
-        if (options > LOGGED) {
+        if (options >= SETS.size()) {
             throw new UnknownFormatException("unknown option flags " + options + " in a create operation");
         }
         return SETS.get(options);

@@ -10,11 +10,15 @@ import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.state.Transaction;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +39,17 @@ class WriteChecksTest {
         assertThat(checks.check(new RequestedWrite(when, List.of(), List.of(config), true))
                         .code())
                 .isEqualTo(ErrorCode.NO_AUTH);
+    }
+
+    /** 0.7.0 could not read a log with this option. */
+    @Test
+    void theOptionOfARestoredAclIsNotLogged() {
+        List<Acl> acl = List.of(new Acl(Acl.READ, Identity.ANYONE));
+        Operation restored = new Operation.Create(
+                "/a", null, CreateMode.PERSISTENT, acl, null, Set.of(CreateOption.RESTORED_ACL));
+
+        assertThat(checks(new StateHarness()).resolved(List.of(restored)))
+                .containsExactly(new Operation.Create("/a", null, CreateMode.PERSISTENT, acl));
     }
 
     static void raise(StateHarness harness) {
