@@ -79,8 +79,8 @@ spec:
         prometheus.io/scrape: "true"
         prometheus.io/port: "7600"
     spec:
-      # Longer than shutdownTimeout: a stopping leader first transfers leadership.
-      terminationGracePeriodSeconds: 30
+      # A minute longer than shutdownTimeout: a stopping peer first moves its clients and its leadership.
+      terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

@@ -35,8 +35,8 @@ storage:
 # More keys of the peer's configuration file, nested, such as {access: {super: ["user:anna"]}}.
 # Quote passwords: Helm reads 0123 as the number 83, and yes as true.
 config: {}
-# Keep this longer than config.shutdownTimeout: a stopping leader first transfers leadership.
-terminationGracePeriodSeconds: 30
+# Keep this a minute longer than config.shutdownTimeout: a stopping peer first moves its clients and its leadership.
+terminationGracePeriodSeconds: 90
 
 # Port 2181, for ZooKeeper clients. It needs TLS and a login, unless it is listed in insecure.
 zookeeper:

@@ -108,7 +108,7 @@ public final class FluxkeeperServer {
     }
 
     /**
-     * Stops gracefully: new requests are rejected with {@code SHUTTING_DOWN}, a leader transfers leadership, and files
+     * Stops gracefully: TLS clients are sent to other peers, new requests are rejected with {@code SHUTTING_DOWN}, a leader transfers leadership, and files
      * are closed. Starts on the first subscription, and completes when everything is closed.
      */
     public Mono<Void> stop() {
@@ -116,6 +116,14 @@ public final class FluxkeeperServer {
             supervisor.end(RunningPeer::stop);
             return terminated.onErrorComplete();
         });
+    }
+
+    /** Begins a {@link #stop}, and completes when the part that {@code shutdownTimeout} limits begins. */
+    Mono<Void> beginStop() {
+        return Mono.create(sink -> supervisor.end(peer -> {
+            peer.stop();
+            CompletableFuture<Void> _ = peer.dispersed().thenRun(sink::success);
+        }));
     }
 
     /**

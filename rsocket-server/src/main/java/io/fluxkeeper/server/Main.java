@@ -7,6 +7,7 @@ import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.process.DataOverride;
 import io.fluxkeeper.server.process.Flags;
 import io.fluxkeeper.server.process.HeapExhausted;
@@ -380,7 +381,7 @@ public final class Main {
                 ProcessLogging.flush();
                 return; // the peer stopped first, and main() is exiting with its code
             }
-            server.stop().subscribe();
+            server.beginStop().take(FrontPort.DISPERSAL_MAX).block();
             int exitCode = code.completeOnTimeout(FAILED, timeout.toNanos(), TimeUnit.NANOSECONDS)
                     .join();
             ProcessLogging.flush();

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.watch.EventBatch;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslHandler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +28,14 @@ import reactor.core.publisher.Mono;
 public final class FrontPort implements ClientPort {
     /** How long a client has to read the close reason before its connection is aborted. */
     public static final Duration CLOSE_GRACE = Duration.ofSeconds(2);
+
+    /** The longest time that {@link #disperse} takes. Its steps grow if necessary. */
+    public static final Duration DISPERSAL_MAX = Duration.ofMinutes(1);
+
+    /** A stopping peer sends this many TLS clients to the other peers per interval, which one that has just started can absorb. */
+    private static final int DISPERSAL_STEP = 5;
+
+    private static final Duration DISPERSAL_INTERVAL = Duration.ofMillis(100);
 
     private final ConcurrentHashMap<Long, FrontConnection> connections = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, FrontStream> streams = new ConcurrentHashMap<>();
@@ -135,6 +144,31 @@ public final class FrontPort implements ClientPort {
 
     public int subscriptions() {
         return streams.size();
+    }
+
+    /**
+     * Closes the TLS connections in steps. Their clients would otherwise all start a handshake at once, and time out at the other peers
+     * while those work off the backlog. The last step is left to {@link #closeAll}, so a few clients do not delay a stop.
+     *
+     * @param stopAccepting runs first, so that the clients do not return
+     */
+    public Mono<Void> disperse(Mono<Void> stopAccepting, String reason) {
+        return Mono.defer(() -> {
+            List<FrontConnection> encrypted = connections.values().stream()
+                    .filter(connection -> connection.channel().pipeline().get(SslHandler.class) != null)
+                    .toList();
+            int stepsMax = Math.toIntExact(DISPERSAL_MAX.dividedBy(DISPERSAL_INTERVAL));
+            int step = Math.max(DISPERSAL_STEP, Math.ceilDiv(encrypted.size(), stepsMax));
+            return encrypted.size() <= step
+                    ? Mono.empty()
+                    : stopAccepting
+                            .thenMany(Flux.fromIterable(encrypted).skip(step).buffer(step))
+                            .concatMap(some -> {
+                                some.forEach(each -> each.outbox().loop().execute(() -> each.close(reason)));
+                                return Mono.delay(DISPERSAL_INTERVAL);
+                            })
+                            .then();
+        });
     }
 
     /**

@@ -553,7 +553,8 @@ public final class PeerAssembly implements PeerComponents {
                         webSocket == null ? null : Listening.address(config, webSocket, "WebSocket clients"),
                         new AllowedOrigins(config.webSocketOrigins())));
         InetSocketAddress webSocketBound = listening.webSocketAddress();
-        Mono<Void> close = listening.stop("the server is shutting down");
+        String reason = "the server is shutting down";
+        Mono<Void> stopAccepting = listening.stopAccepting();
         HostPort zooKeeper = null;
         HostPort zooKeeperSecure = null;
         HttpCommands commands = null;
@@ -562,7 +563,7 @@ public final class PeerAssembly implements PeerComponents {
             commands = port.listener().commands(id -> hostOf(config, id));
             zooKeeper = port.bound().primary().address();
             zooKeeperSecure = port.bound().secureAddress();
-            close = port.bound().stopAccepting().then(close);
+            stopAccepting = port.bound().stopAccepting().then(stopAccepting);
         }
         HostPort bound = Listening.at(config.clients().host(), listening.tcpAddress());
         if (admin != null) {
@@ -574,7 +575,8 @@ public final class PeerAssembly implements PeerComponents {
                 webSocketBound == null ? null : Listening.at(config.clients().host(), webSocketBound),
                 zooKeeper,
                 zooKeeperSecure,
-                close.doFinally(ended -> whenClosed.run()));
+                front.port().disperse(stopAccepting, reason),
+                stopAccepting.then(listening.stop(reason)).doFinally(ended -> whenClosed.run()));
     }
 
     private Mono<byte[]> answerRelayed(byte[] request) {

@@ -126,6 +126,7 @@ public interface PeerComponents {
      * @param webSocketAddress null if WebSocket is disabled
      * @param zooKeeperAddress null if the ZooKeeper protocol is disabled
      * @param zooKeeperSecureAddress null if the secure ZooKeeper port is disabled
+     * @param disperse on subscription, gradually sends the TLS clients to other peers
      * @param close on subscription, closes the listeners, and then each connection once its output is flushed
      */
     record Clients(
@@ -134,5 +135,6 @@ public interface PeerComponents {
             @Nullable HostPort webSocketAddress,
             @Nullable HostPort zooKeeperAddress,
             @Nullable HostPort zooKeeperSecureAddress,
+            Mono<Void> disperse,
             Mono<Void> close) {}
 }

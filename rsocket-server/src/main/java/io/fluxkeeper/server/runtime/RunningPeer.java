@@ -91,6 +91,7 @@ public final class RunningPeer implements ReplicaListener {
     private volatile @Nullable Restart restart;
 
     private final CompletableFuture<Void> serving = new CompletableFuture<>();
+    private final CompletableFuture<Void> dispersed = new CompletableFuture<>();
     private final CompletableFuture<Void> readyToStop = new CompletableFuture<>();
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     /** This peer's latest status. Written by the replica thread, read by any thread. */
@@ -102,6 +103,9 @@ public final class RunningPeer implements ReplicaListener {
 
     /** Checks the state file before a graceful stop. Written by the starting thread. */
     private volatile Supplier<CompletableFuture<Void>> lastCheck = () -> CompletableFuture.completedFuture(null);
+
+    /** Written by the starting thread. */
+    private volatile Supplier<CompletableFuture<Void>> disperseClients = () -> CompletableFuture.completedFuture(null);
 
     /** Counts the synchronisations with a leader, by mode. Incremented by the replica thread, read by any thread. */
     private final Map<Effect.SyncMode, LongAdder> synchronisations = new EnumMap<>(Effect.SyncMode.class);
@@ -248,6 +252,7 @@ public final class RunningPeer implements ReplicaListener {
         closeLater(crash -> peers.close().toFuture());
         PeerComponents.Clients clients = parts.clients(host);
         closeLater(crash -> clients.close().toFuture());
+        disperseClients = () -> clients.disperse().toFuture();
         addresses = new Addresses(
                 clients.address(),
                 clients.webSocketAddress(),
@@ -346,7 +351,7 @@ public final class RunningPeer implements ReplicaListener {
     }
 
     /**
-     * Stops gracefully: rejects new requests, transfers leadership, answers pending requests, closes the listeners, and
+     * Stops gracefully: sends TLS clients to other peers, rejects new requests, transfers leadership, answers pending requests, closes the listeners, and
      * makes everything durable. Then {@link #terminated} completes.
      */
     public void stop() {
@@ -357,6 +362,20 @@ public final class RunningPeer implements ReplicaListener {
         }
         LOG.info("peer {}: stopping", config.id());
         healthState.stopping();
+        if (status.serving() && config.ensemble().size() > 1) {
+            CompletableFuture<Void> _ = disperseClients.get().whenComplete((_, _) -> stopReplica(inputs));
+        } else {
+            stopReplica(inputs);
+        }
+    }
+
+    /** Completes once a stop has sent the TLS clients to other peers, or has no need to. */
+    public CompletableFuture<Void> dispersed() {
+        return dispersed;
+    }
+
+    private void stopReplica(ReplicaMailbox inputs) {
+        dispersed.complete(null);
         // The replica delays the stop for a rewrite of the state file, but only for one that it knows of.
         CompletableFuture<Void> told = lastCheck
                 .get()
@@ -403,6 +422,7 @@ public final class RunningPeer implements ReplicaListener {
     }
 
     private void end(boolean crash) {
+        dispersed.complete(null);
         if (ending.compareAndSet(false, true)) {
             CompletableFuture<Void> _ = closeAll(crash).whenComplete((done, ignored) -> closed());
         }

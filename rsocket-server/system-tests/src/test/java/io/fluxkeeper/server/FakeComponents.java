@@ -99,6 +99,7 @@ final class FakeComponents implements PeerComponents {
                 webSocket,
                 null,
                 null,
+                Mono.empty(),
                 Mono.fromRunnable(() -> story.add("clients closed")));
     }
 

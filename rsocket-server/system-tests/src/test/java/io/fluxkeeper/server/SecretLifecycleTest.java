@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
@@ -36,10 +37,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
 /** Rotates an ensemble's secret, and restores its backup, as {@code docs/tls.md} describes. */
 @Tag("slow")
 class SecretLifecycleTest {
+    /** A peer disconnects 50 TLS clients a second, and the last five at once. A slow machine only takes longer. */
+    private static final Duration PROMISED_DISPERSAL_OF_30 = Duration.ofMillis(500);
+
     @TempDir
     Path directory;
 
@@ -54,7 +59,7 @@ class SecretLifecycleTest {
 
     @AfterEach
     void close() {
-        clients.forEach(client -> client.close().block(SOON));
+        Flux.fromIterable(clients).flatMap(FluxkeeperClient::close).blockLast(SOON);
         if (ensemble != null) {
             ensemble.close().block(SOON);
         }
@@ -251,6 +256,28 @@ class SecretLifecycleTest {
                 .run(SOON);
 
         assertThat(result.output()).contains("user:anna").doesNotContain("super:");
+    }
+
+    @Test
+    void aStoppingPeerSendsItsClientsAwayInSteps() {
+        ensemble = EmbeddedEnsemble.start(3, peer -> peer.set(ConfigKey.SECRET, first.toString()))
+                .block(SOON);
+        ensemble.ready().block(SOON);
+        int count = 30;
+        AtomicInteger disconnected = new AtomicInteger();
+        for (int i = 0; i < count; i++) {
+            connect(client -> client.secretFile(first), 1)
+                    .sessionStates()
+                    .filter(SessionState.Suspended.class::isInstance)
+                    .next()
+                    .subscribe(_ -> disconnected.incrementAndGet());
+        }
+        long startNanos = System.nanoTime();
+
+        ensemble.peer(new PeerId(1)).orElseThrow().beginStop().block(SOON);
+
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(PROMISED_DISPERSAL_OF_30);
+        await().until(() -> disconnected.get() == count);
     }
 
     @Test

@@ -37,7 +37,7 @@ class RollingRestartWithTokens {
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(
                         directory, "--secret", secret.toString(), "--config", limits.toString())
                 .started(peer -> {
-                    peer.heap("512m");
+                    peer.heap("1g"); // two peers must have room for all connections
                     peer.withShippedOptions();
                     peer.withAllCompilers();
                     peer.connectsBy(client -> client.secretFile(secret));
