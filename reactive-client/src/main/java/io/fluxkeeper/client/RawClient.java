@@ -23,6 +23,7 @@ import io.fluxkeeper.core.protocol.ReadOperation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.SubtreeMove;
 import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -245,6 +246,13 @@ public final class RawClient {
 
     Mono<Stat> put(ZnodePath path, byte @Nullable [] data) {
         return root.checked(() -> new Upsert(client.withoutRoot(), root.resolve(path), data).run(recipe != null));
+    }
+
+    Mono<Integer> move(ZnodePath from, String to) {
+        return root.checked(() -> {
+            new SubtreeMove(root.resolve(from), root.resolve(to)); // validates the arguments
+            return new Move(client.withoutRoot().raw(), root.resolve(from), root.resolve(to)).run();
+        });
     }
 
     /** Deletes a znode regardless of its version. Fails with {@link NotEmptyException} if it has children. */

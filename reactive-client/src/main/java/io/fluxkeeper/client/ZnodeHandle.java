@@ -315,6 +315,14 @@ public final class ZnodeHandle {
     }
 
     /**
+     * Moves the znode and its descendants in one transaction, with their ACLs and kinds, and emits how many were moved. The destination must
+     * not exist, and its parent must. Fails with {@link RefusedException} if the subtree has ephemeral znodes, or more than 500 znodes or 896 KiB.
+     */
+    public Mono<Integer> moveTo(String destination) {
+        return client.raw().move(path, destination);
+    }
+
+    /**
      * Reads the ACL; empty if the znode does not exist. Digests are hidden from clients that may not change the ACL.
      */
     public Mono<ZnodeAcl> acl() {

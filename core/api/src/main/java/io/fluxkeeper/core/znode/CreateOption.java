@@ -24,7 +24,7 @@ public enum CreateOption {
     CREATORS_ACL,
 
     /**
-     * Brings back a znode with the ACL that it had, as a revert does. An ensemble that does not enforce ACLs then stores this one, instead of
+     * Brings back a znode with the ACL that it had, as a revert or a move does. An ensemble that does not enforce ACLs then stores this one, instead of
      * refusing it. The option is not logged.
      */
     RESTORED_ACL
