@@ -112,15 +112,16 @@ public final class UserAccounts {
      * Creates a token with which the user can authenticate instead of the password. If the peer has presented a certificate
      * from the ensemble's secret, the result also identifies the ensemble, as {@link FluxkeeperClientBuilder#token} requires.
      *
-     * @param tokenName a label, such as the program that uses the token; an existing token of that name is revoked
+     * @param tokenName a label, such as the program that uses the token; if the user has a token of that name, the call fails
+     *     with {@link NodeExistsException}
      * @return the token, which cannot be retrieved again
      */
     public Mono<String> addToken(String name, String tokenName) {
-        return issueToken(name, tokenName, true).map(IssuedToken::token);
+        return issueToken(name, tokenName, false).map(IssuedToken::token);
     }
 
     /**
-     * Like {@link #addToken}, but says whether it has revoked a token.
+     * Like {@link #addToken}, but can replace a token of that name, which disconnects the programs that use it.
      *
      * @param replace if false, an existing token of that name stays valid, and the call fails with {@link NodeExistsException}
      */

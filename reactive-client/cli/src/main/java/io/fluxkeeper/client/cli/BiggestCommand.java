@@ -37,8 +37,8 @@ final class BiggestCommand extends SurveyCommand {
     }
 
     @Override
-    public void onZnode(SubtreeWalker.Branch branch, ZnodePath znode, @Nullable Stat stat) {
-        super.onZnode(branch, znode, stat);
+    public void onZnode(SubtreeWalker.Branch branch, ZnodePath znode, @Nullable Stat stat, byte @Nullable [] data) {
+        super.onZnode(branch, znode, stat, data);
         if (stat != null) {
             add(znode, stat);
         }

@@ -59,9 +59,7 @@ public final class Cli {
      */
     static CommandLine commandLine(CommandEnvironment root, Console console, String... args) {
         CommandLine commandLine = new CommandLine(root);
-        if (root instanceof RootCommand) {
-            Subcommands.neededFor(commandLine.getCommandSpec(), args).forEach(commandLine::addSubcommand);
-        }
+        Subcommands.neededFor(commandLine.getCommandSpec(), args).forEach(commandLine::addSubcommand);
         // Report an unknown option as an error. A negative number is still read as a value, as in `set --version -1 /a
         // x`.
         commandLine.setUnmatchedOptionsArePositionalParams(false);

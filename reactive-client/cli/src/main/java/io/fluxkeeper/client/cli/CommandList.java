@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 final class CommandList {
     private record Group(String task, List<Entry> entries) {}
 
-    /** @param type null if the command is not one of {@link RootCommand}, and has {@code otherName} */
+    /** @param type null if another program runs the command, which then has {@code otherName} */
     private record Entry(
             @Nullable String otherName, @Nullable Class<?> type, String summary) {
         /** Reads the annotation late, because only the help needs those of all commands. */
@@ -32,6 +32,7 @@ final class CommandList {
                     entry(GetCommand.class, "Print a znode's data."),
                     entry(LsCommand.class, "List a znode's children."),
                     entry(TreeCommand.class, "Print a subtree."),
+                    entry(FindCommand.class, "Search a subtree by name, content and age."),
                     entry(StatCommand.class, "Print a znode's versions, times and sizes."),
                     entry(CountCommand.class, "Count the znodes and bytes of a subtree."),
                     entry(BiggestCommand.class, "Find the largest znodes.")),
@@ -40,6 +41,8 @@ final class CommandList {
                     entry(PutCommand.class, "Store data, and create the znode if it is missing."),
                     entry(CreateCommand.class, "Create a new znode, which may be ephemeral or sequential."),
                     entry(SetCommand.class, "Change an existing znode."),
+                    entry(EditCommand.class, "Change a znode in your editor."),
+                    entry(MoveCommand.class, "Move or rename a subtree."),
                     entry(DeleteCommand.class, "Delete a znode or a subtree."),
                     entry(MultiCommand.class, "Apply several operations atomically.")),
             group(
@@ -72,7 +75,7 @@ final class CommandList {
                     entry(CaCommand.class, "Print the ensemble's CA for other clients."),
                     entry(QuotaCommand.class, "Show or limit the size of a subtree."),
                     entry(WhoAmICommand.class, "Print your identities."),
-                    new Entry("addauth", null, "Add an identity to this shell.")),
+                    entry(AddAuthCommand.class, "Add an identity to this shell.")),
             group(
                     "Monitor",
                     entry(StatusCommand.class, "Show each peer's role and health."),
@@ -89,10 +92,10 @@ final class CommandList {
                     "Set up the command line",
                     entry(ContextCommand.class, "Save connection options under a name."),
                     entry(ShellCommand.class, "Run several commands in one session."),
-                    entry(CompletionCommand.class, "Print the completion script for Bash.")));
+                    entry(CompletionCommand.class, "Print the completion script for Bash or Zsh.")));
 
     /**
-     * The subcommands of {@link RootCommand}, of which {@link Subcommands} registers only the one that the user runs. The help omits the last two, which are other spellings of options.
+     * The subcommands of the process and of the shell, of which {@link Subcommands} registers only the one that the user runs. The help omits the last two, which are other spellings of options.
      */
     static final List<Class<?>> TYPES = Stream.<Class<?>>concat(
                     GROUPS.stream()

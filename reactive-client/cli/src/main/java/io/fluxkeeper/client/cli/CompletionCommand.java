@@ -19,8 +19,9 @@ import picocli.CommandLine.Spec;
         name = "completion",
         sortOptions = false,
         description = {
-            "Prints the Bash completion script for commands, options and znode paths.",
+            "Prints the script that completes commands, options and znode paths.",
             "To use it, add this line to ~/.bashrc: eval \"$(fluxkeeper completion bash)\"",
+            "Or add this one to ~/.zshrc, after compinit: eval \"$(fluxkeeper completion zsh)\"",
             ""
         })
 final class CompletionCommand implements Callable<Integer> {
@@ -33,7 +34,7 @@ final class CompletionCommand implements Callable<Integer> {
      * The Bash completion script. It passes the typed command line through standard input, because the line may contain
      * a password. It shell-quotes the suggestions, because znode names are untrusted.
      */
-    private static final String SCRIPT = """
+    private static final String BASH = """
             _fluxkeeper() {
               local program=${1/#\\~/$HOME} rest
               COMPREPLY=()
@@ -54,6 +55,33 @@ final class CompletionCommand implements Callable<Integer> {
             }
             complete -o default -F _fluxkeeper fluxkeeper""";
 
+    /** Zsh quotes the suggestions itself. {@code $PREFIX} is the typed part of the last word. */
+    private static final String ZSH = """
+            _fluxkeeper() {
+              local program=${(Q)${words[1]/#\\~/$HOME}} typed=${(Q)PREFIX} tool
+              local -a tools=(check restore extract inspect verify import-zookeeper export-zookeeper) found
+              if (( CURRENT > 2 )) && [[ $words[2] == (server|backup|secret) ]]; then
+                if [[ $typed == -* ]]; then
+                  tool=${tools[(re)$words[3]]}
+                  compadd -- ${(f)"$($program $words[2] $tool --help | grep -o -- '--[a-z-]*')"}
+                elif [[ $words[2]:$CURRENT == server:3 ]]; then
+                  compadd -- $tools
+                else
+                  _files
+                fi
+                return
+              fi
+              while IFS= read -r tool; do
+                found+=("$typed$tool")
+              done < <(print -rn -- "${words[1,CURRENT-1]} ${(q)typed}" | $program completion --suggest 2> /dev/null)
+              if [[ $found[1] == /* ]]; then
+                compadd -S '' -- $found
+              else
+                compadd -- $found || _files
+              fi
+            }
+            compdef _fluxkeeper fluxkeeper""";
+
     /**
      * An internal option that the completion script uses. The command then reads a partial command line from standard
      * input, and prints the suffixes that can complete its last word.
@@ -61,7 +89,7 @@ final class CompletionCommand implements Callable<Integer> {
     @Option(names = "--suggest", hidden = true)
     private boolean suggest;
 
-    @Parameters(arity = "0..1", paramLabel = "SHELL", description = "Only bash is supported.")
+    @Parameters(arity = "0..1", paramLabel = "SHELL", description = "Either bash or zsh. Default: bash")
     private String shell = "bash";
 
     @ParentCommand
@@ -72,16 +100,16 @@ final class CompletionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (!shell.equals("bash")) {
+        if (!shell.equals("bash") && !shell.equals("zsh")) {
             throw new ParameterException(
-                    Objects.requireNonNull(spec).commandLine(), "the shell must be bash, not '" + shell + "'");
+                    Objects.requireNonNull(spec).commandLine(), "the shell must be bash or zsh, not '" + shell + "'");
         }
         Console console = Objects.requireNonNull(root).console();
         if (suggest) {
             printCompletionSuffixes(
                     new String(console.in().readNBytes(LINE_BYTES_MAX), StandardCharsets.UTF_8), console);
         } else {
-            console.out().printlnVerbatim(SCRIPT);
+            console.out().printlnVerbatim(shell.equals("zsh") ? ZSH : BASH);
         }
         return Cli.OK;
     }

@@ -53,6 +53,15 @@ final class CopyCommand extends ServiceCommand {
             description = "Also copy all descendants of the source znode.")
     private boolean recursive;
 
+    @Option(names = "--only", order = 1, description = "Copy the znode without its descendants.")
+    private boolean only;
+
+    @Option(
+            names = {"-y", "--yes"},
+            order = 2,
+            description = "With --replace: delete the destination even if the undo log has no room to keep it.")
+    private boolean yes;
+
     @Option(
             names = "--replace",
             order = 2,
@@ -87,6 +96,9 @@ final class CopyCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
+        if (recursive && only) {
+            throw usageError("--only cannot be combined with --recursive");
+        }
         if (elsewhere == null) {
             return copy(service, service);
         }
@@ -137,11 +149,19 @@ final class CopyCommand extends ServiceCommand {
         requireNotReserved(service, other);
         FluxkeeperClient source = other == service ? service.forWrites() : service.forReads();
         FluxkeeperClient target = other.forWrites();
-        if (!replace && destinationExists(target, other)) {
+        boolean exists = destinationExists(target, other);
+        if (exists && !replace) {
             environment().console().printError("NODE_EXISTS: " + to + " exists; --replace deletes it first");
             return Cli.REFUSED;
         }
         PointInTime point = at.point();
+        if (!recursive && !only && hasChildren(source, service, point)) {
+            environment().console().printError("NOT_EMPTY: " + from + " has children; pass -r to copy them too, or --only to leave them out");
+            return Cli.REFUSED;
+        }
+        if (exists && !yes && !DeleteForecast.of(to, other, environment().console()).permits(to, other, environment())) {
+            return Cli.REFUSED;
+        }
         if (point == null) {
             requireAllReadable(source);
         }
@@ -184,6 +204,13 @@ final class CopyCommand extends ServiceCommand {
                     .anyMatch(name -> !ReservedZnodes.contain(target.root(), to.child(name)));
         }
         return other.awaitNullable(target.raw().exists(to.value())) != null;
+    }
+
+    private boolean hasChildren(FluxkeeperClient source, BlockingClient service, @Nullable PointInTime point) throws InterruptedException {
+        return service.await(
+                point == null
+                        ? source.raw().exists(from.value()).filter(stat -> stat.numChildren() > 0).hasElement()
+                        : source.asOf(point).entries(from.value(), 1, false).skip(1).hasElements());
     }
 
     /** Fails if any source znode is unreadable, because the copy would silently omit it. */

@@ -60,18 +60,15 @@ class DataOptions {
         if (typed == null) {
             return null;
         }
-        if (typed.equals(STANDARD_INPUT)) {
-            byte[] piped = environment.hasInput() ? standardInput(environment) : new byte[0];
-            if (piped.length > 0) {
-                return piped;
+        if (typed.equals(STANDARD_INPUT) && environment.hasInput()) {
+            byte[] piped = standardInput(environment);
+            if (piped.length == 0) { // usually the program before the pipe has failed
+                throw usageError("standard input is empty; use '--file -' to store empty data, or pipe in a dash to store one");
             }
-            environment
-                    .console()
-                    .printError(
-                            environment.hasInput()
-                                    ? "standard input is empty, so a literal '-' is stored; use '--file -' to store"
-                                            + " empty data"
-                                    : "a literal '-' is stored, because 'fluxkeeper shell' uses standard input for commands");
+            return piped;
+        }
+        if (typed.equals(STANDARD_INPUT)) {
+            environment.console().printError("a literal '-' is stored, because 'fluxkeeper shell' uses standard input for commands");
         }
         warnIfFileReference(typed, environment.console());
         return typed.getBytes(StandardCharsets.UTF_8);

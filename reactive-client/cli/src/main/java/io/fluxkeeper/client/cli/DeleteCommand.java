@@ -63,7 +63,7 @@ final class DeleteCommand extends ServiceCommand {
     @Option(
             names = {"-y", "--yes"},
             order = 4,
-            description = "With -r on a terminal: do not ask if the undo log has no room for the delete.")
+            description = "With -r: delete even if the undo log has no room to keep the subtree.")
     private boolean yes;
 
     @Parameters(
@@ -118,14 +118,8 @@ final class DeleteCommand extends ServiceCommand {
                     Objects.requireNonNull(spec).commandLine(),
                     "--recursive: " + path + " belongs to the service and cannot be deleted");
         }
-        Outlook outlook = forecast(service);
-        Prompt prompt = environment().root().prompt();
-        if (outlook == Outlook.AT_RISK
-                && !yes
-                && prompt != null
-                && !fitsNow(service)
-                && !prompt.confirm("Delete " + path + "?")) {
-            environment().console().printError("nothing was deleted");
+        DeleteForecast outlook = DeleteForecast.of(path, service, environment().console());
+        if (!yes && !outlook.permits(path, service, environment())) {
             return Cli.REFUSED;
         }
         RecursiveDelete deletion = new RecursiveDelete(service.forWrites(), service, path);
@@ -137,7 +131,7 @@ final class DeleteCommand extends ServiceCommand {
             if (!gone && deletion.deleted() > 0) {
                 environment().console().printError("stopped after deleting " + OutputFormat.znodes(deletion.deleted()));
                 Zxid start = deletion.before();
-                if (outlook == Outlook.UNDOABLE && start != null) {
+                if (outlook == DeleteForecast.UNDOABLE && start != null) {
                     mentionUndelete(deletion, start);
                     // Scripts read the point from this line.
                     mentionRevert(
@@ -154,52 +148,13 @@ final class DeleteCommand extends ServiceCommand {
                         .put("deleted", deletion.deleted()));
         Zxid before = deletion.before();
         PastReach reach = environment().root().prompt() == null ? null : PastEntries.reachIfKnown(service, path);
-        if (outlook == Outlook.UNDOABLE
+        if (outlook == DeleteForecast.UNDOABLE
                 && before != null
                 && reach != null
                 && !reach.zxid().isAfter(before)) {
             mentionUndelete(deletion, before);
         }
         return Cli.OK;
-    }
-
-    private enum Outlook {
-        UNDOABLE,
-        AT_RISK,
-        NO_PAST
-    }
-
-    /** Warns if the delete may be permanent. */
-    private Outlook forecast(BlockingClient service) throws InterruptedException {
-        Console console = environment().console();
-        try {
-            Optional<String> obstacle = service.awaitEnd(
-                    service.forWrites().raw().undoObstacle(path.value()).singleOptional());
-            obstacle.ifPresent(why -> console.printError("WARNING: this delete may be permanent: " + why));
-            return obstacle.isEmpty() ? Outlook.UNDOABLE : Outlook.AT_RISK;
-        } catch (RefusedException | BadRequestException unreadable) {
-            if (Failures.hasCode(unreadable, ErrorCode.PAST_INCOMPLETE)) {
-                console.printError("WARNING: this delete may be permanent: " + Failures.describe(unreadable));
-            }
-            return Outlook.NO_PAST;
-        } finally {
-            service.begin();
-        }
-    }
-
-    /** A delete that is at risk only once the undo log fills up destroys nothing now. */
-    private boolean fitsNow(BlockingClient service) throws InterruptedException {
-        FluxkeeperClient client = service.forWrites();
-        try {
-            return service.awaitEnd(client.raw()
-                    .undoLimits()
-                    .flatMap(limits -> UndoForecast.fitsNow(
-                            limits,
-                            client.asOf(client.lastSeen()).entries(path.value(), PastEntries.ALL_LEVELS, false)))
-                    .onErrorReturn(RefusedException.class, false));
-        } finally {
-            service.begin();
-        }
     }
 
     /** If the last response is missing, only the timeline knows where the deletion ends. */

@@ -80,15 +80,16 @@ final class EnsembleCommand extends ServiceCommand {
                 (all ? members.replace(changes) : members.change(changes)).then(Mono.fromSupplier(client::lastSeen));
         Zxid written;
         try {
-            changes.keySet().forEach(PeerId::new); // rejects an invalid id even if nothing is written
-            written = change.isNeedless() ? change.before().zxid() : service.awaitWrite(write);
+            changes.keySet().forEach(PeerId::new); // rejects an invalid id
+            if (!change.unknown().isEmpty()) {
+                environment().console().printError("nothing was changed: peer " + change.unknown().getFirst()
+                        + " is not a member; 'fluxkeeper ensemble' lists the members");
+                return Cli.REFUSED;
+            }
+            written = service.awaitWrite(write);
         } catch (IllegalArgumentException wrong) {
             throw usageError(String.valueOf(wrong.getMessage()));
         }
-        change.unknown()
-                .forEach(id -> environment()
-                        .console()
-                        .printError("warning: peer " + id + " is not a member, so there was nothing to remove"));
         return follow(service, change, poll(service, client, change, written), startNanos);
     }
 

@@ -28,21 +28,22 @@ import reactor.core.scheduler.Schedulers;
         sortOptions = false,
         description = {
             "Prints a consistent snapshot of a subtree, one JSON object per line, for `import`.",
-            "Ephemeral and unreadable znodes are skipped, and reported on standard error.",
+            "Ephemeral znodes are skipped. If anything else cannot be read, it prints nothing and exits with 1.",
             ""
         })
 final class ExportCommand extends ServiceCommand {
     /** How many znodes to prefetch, each with its data. */
     private static final int AHEAD = 16;
 
-    @Option(names = "--acl", description = "Has no effect: ACLs are always exported.")
+    @Option(names = "--acl", description = "Export the ACLs. This is the default.")
     @SuppressWarnings("UnusedVariable")
     private boolean withAcl;
 
-    @Option(
-            names = "--strict",
-            description = "Print nothing and exit with 1 if a znode, its data or its ACL cannot be read.")
+    @Option(names = "--strict", description = "Fail unless everything can be read. This is the default, and overrides --partial.")
     private boolean strict;
+
+    @Option(names = "--partial", description = "Export what can be read, and name the rest on standard error.")
+    private boolean partial;
 
     @Mixin
     private AtOption at = new AtOption();
@@ -81,10 +82,10 @@ final class ExportCommand extends ServiceCommand {
             } else {
                 spoolPast(past, service.awaitEnd(PastAcls.of(past, path)), lines);
             }
-            if (reportOmissions(client) && strict) {
+            if (reportOmissions(client) && (strict || !partial)) {
                 environment()
                         .console()
-                        .printError("nothing was exported, because the export would be incomplete (--strict)");
+                        .printError("nothing was exported, because the export would be incomplete; --partial exports the rest");
                 return Cli.REFUSED;
             }
             if (anyClosed) {

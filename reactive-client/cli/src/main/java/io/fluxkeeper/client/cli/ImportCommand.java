@@ -143,6 +143,7 @@ final class ImportCommand extends ServiceCommand {
             }
             if (written.get() == 0) {
                 environment().console().printError("nothing was imported, because the input is empty");
+                return Cli.REFUSED;
             }
             print(() -> written + " znodes", () -> new JsonLine().put("znodes", written.get()));
             return counters.hasFailed() ? Cli.REFUSED : Cli.OK;

@@ -31,10 +31,10 @@ record MembershipChange(ServerReply.Members before, Map<Integer, String> changes
                 .toList();
     }
 
-    /** The peers that were to be removed, but were no members. */
+    /** The peers that were to be removed, but are no members. After an unsafe recovery, a sole member no longer lists the lost ones. */
     List<Integer> unknown() {
         return changes.keySet().stream()
-                .filter(id -> removes(id) && !removed().contains(id))
+                .filter(id -> removes(id) && !removed().contains(id) && before.members().size() > 1)
                 .toList();
     }
 
@@ -75,17 +75,6 @@ record MembershipChange(ServerReply.Members before, Map<Integer, String> changes
                 .map(Member::wanted)
                 .findAny()
                 .orElse(EnsembleMembers.NONE);
-    }
-
-    /**
-     * Whether the change would only store the first member list, which overrides {@code --ensemble} permanently. A sole member still
-     * stores it, because that makes an unsafe recovery final.
-     */
-    boolean isNeedless() {
-        return !all
-                && unknown().size() == changes.size()
-                && before.version() == null
-                && before.members().size() > 1;
     }
 
     /**

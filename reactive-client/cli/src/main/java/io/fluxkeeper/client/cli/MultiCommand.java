@@ -77,8 +77,7 @@ final class MultiCommand extends ServiceCommand {
         FluxkeeperClient client = service.forWrites();
         List<Operation> operations = instructions.operations();
         if (operations == null) {
-            choose(instructions, client, service);
-            return Cli.OK;
+            return choose(instructions, client, service);
         }
         try {
             ServerReply.MultiDone done = service.awaitWrite(client.raw().multi(operations));
@@ -94,7 +93,7 @@ final class MultiCommand extends ServiceCommand {
         }
     }
 
-    private void choose(TransactionScript instructions, FluxkeeperClient client, BlockingClient service)
+    private int choose(TransactionScript instructions, FluxkeeperClient client, BlockingClient service)
             throws InterruptedException {
         List<Condition> when = Objects.requireNonNull(instructions.when());
         ServerReply.Chosen chosen = service.awaitWrite(
@@ -105,6 +104,11 @@ final class MultiCommand extends ServiceCommand {
                         .put("held", chosen.held())
                         .put("zxid", chosen.zxid().toString()));
         chosen.results().forEach(result -> print(result, chosen.zxid()));
+        if (!chosen.held() && instructions.otherwise() == null) {
+            environment().console().printError("nothing was applied, because a condition is false; add \"otherwise\": [] to accept that");
+            return Cli.REFUSED;
+        }
+        return Cli.OK;
     }
 
     private TransactionScript read(byte @Nullable [] bytes) {

@@ -107,7 +107,7 @@ final class SettingsCommand extends ServiceCommand {
         }
     }
 
-    /** Returns the exit code. A script that passes plain numbers gets only the warning. */
+    /** Returns the exit code. */
     private int confirmLosses(
             Collection<SettingChange> changes, ServerReply.Settings current, UndoLimits.@Nullable Usage usage)
             throws InterruptedException {
@@ -126,7 +126,7 @@ final class SettingsCommand extends ServiceCommand {
             }
         }
         Prompt prompt = environment().root().prompt();
-        if (prompt == null && erasing.stream().anyMatch(change -> !change.bare() || change.mayLackUnit())) {
+        if (prompt == null && !erasing.isEmpty()) {
             console.printError("nothing was changed; without a terminal, confirm with --yes");
             return Cli.USAGE;
         }

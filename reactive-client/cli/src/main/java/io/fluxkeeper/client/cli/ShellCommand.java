@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Starts an interactive shell that runs commands in one session, with history and completion.",
-            "Type 'exit' or end the input to quit. The exit code is that of the last command.",
+            "Type 'exit' or end the input to quit. Without a terminal, it runs a script, and stops at its first error.",
             ""
         })
 final class ShellCommand extends ServiceCommand {
@@ -40,8 +40,11 @@ final class ShellCommand extends ServiceCommand {
 
     @Option(
             names = {"-e", "--stop-on-error"},
-            description = "Stop at the first command that fails. A script can ask for this with the line `set -e`.")
+            description = "Stop at the first command that fails, also on a terminal.")
     private boolean stopOnError;
+
+    @Option(names = {"-k", "--keep-going"}, description = "Run the rest of a script after an error, and then exit with the first error's code.")
+    private boolean keepGoing;
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
@@ -117,12 +120,14 @@ final class ShellCommand extends ServiceCommand {
 
     /** Runs a script, without prompt and history. */
     private int piped(Console console) throws IOException, InterruptedException {
+        stopOnError |= !keepGoing;
         return run(new PipedLines(console.in())::next, console);
     }
 
-    /** Runs the command lines until exit or end of input, and returns the exit code of the last command. */
+    /** Runs the command lines until exit or end of input, and returns the exit code. */
     private int run(ContinuedLines.Source source, Console console) throws IOException, InterruptedException {
         int code = Cli.OK;
+        int firstError = Cli.OK;
         ContinuedLines lines = new ContinuedLines(source);
         for (String line = lines.next(); line != null; line = lines.next()) {
             List<String> words = List.of();
@@ -133,7 +138,7 @@ final class ShellCommand extends ServiceCommand {
                 code = Cli.USAGE;
             }
             if (words.size() == 1 && EXIT_WORDS.contains(words.get(0))) {
-                return code;
+                break;
             }
             if (SHELL_OPTIONS.matcher(String.join(" ", words)).matches()) {
                 Matcher option = ERROR_OPTION.matcher(line);
@@ -142,6 +147,7 @@ final class ShellCommand extends ServiceCommand {
             } else if (!words.isEmpty()) {
                 code = runLine(words, console);
             }
+            firstError = firstError == Cli.OK ? code : firstError;
             if (stopOnError && code != Cli.OK) {
                 console.printError("stopped at line " + lines.number());
                 return code;
@@ -150,7 +156,7 @@ final class ShellCommand extends ServiceCommand {
                 return Cli.INTERRUPTED; // the rest of the script must not run
             }
         }
-        return code;
+        return keepGoing ? firstError : code;
     }
 
     private int runLine(List<String> words, Console console) {

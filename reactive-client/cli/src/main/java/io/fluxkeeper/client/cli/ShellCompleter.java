@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Completes commands, options and znode paths, for the interactive shell and for Bash. */
+/** Completes commands, options and znode paths, for the interactive shell and for Bash and Zsh. */
 final class ShellCompleter implements Completer {
     /** The maximum number of completions. */
     private static final int NAMES_MAX = 200;

@@ -22,20 +22,33 @@ final class Subcommands {
             String[] nameAndValue = args[next].split("=", 2);
             OptionSpec option = root.optionsMap().get(nameAndValue[0]);
             if (option == null || option.usageHelp()) {
-                return named(args[next]);
+                return named(root, args[next]);
             }
             next += nameAndValue.length == 2 ? 1 : 1 + option.arity().min();
         }
-        return CommandList.TYPES;
+        return all(root);
     }
 
-    private static List<Class<?>> named(String name) {
+    private static List<Class<?>> named(CommandSpec root, String name) {
         for (Class<?> type : CommandList.TYPES) {
-            Command command = Objects.requireNonNull(type.getAnnotation(Command.class));
-            if (command.name().equals(name) && !command.helpCommand()) {
+            if (command(type).name().equals(name) && !command(type).helpCommand() && isAvailable(root, type)) {
                 return List.of(type);
             }
         }
-        return CommandList.TYPES;
+        return all(root);
+    }
+
+    private static List<Class<?>> all(CommandSpec root) {
+        return CommandList.TYPES.stream().filter(type -> isAvailable(root, type)).toList();
+    }
+
+    private static boolean isAvailable(CommandSpec root, Class<?> type) {
+        return root.userObject() instanceof ShellLine
+                ? !ShellLine.UNAVAILABLE.containsKey(command(type).name())
+                : type != AddAuthCommand.class;
+    }
+
+    private static Command command(Class<?> type) {
+        return Objects.requireNonNull(type.getAnnotation(Command.class));
     }
 }

@@ -29,6 +29,7 @@ final class SubtreeWalker {
     static final int PAGE = 1_000;
 
     private final FluxkeeperClient client;
+    private final boolean withData;
     private final Visitor visitor;
     private final Deque<Section> open = new ArrayDeque<>();
 
@@ -48,11 +49,12 @@ final class SubtreeWalker {
          *
          * @param branch the branch (a child of the subtree's root, with its descendants) that contains the znode
          * @param stat null if this client may not read the znode; its descendants are then skipped
+         * @param data null unless the walk reads data, and the value fits into a page
          */
-        void onZnode(Branch branch, ZnodePath path, @Nullable Stat stat);
+        void onZnode(Branch branch, ZnodePath path, @Nullable Stat stat, byte @Nullable [] data);
 
         /** Called when a child of the subtree's root and all of that child's descendants have been visited. */
-        void onBranchEnd(Branch branch);
+        default void onBranchEnd(Branch branch) {}
     }
 
     /** A direct child of the walked subtree's root, together with all descendants of that child. */
@@ -82,7 +84,8 @@ final class SubtreeWalker {
             ServerReply.@Nullable Listed page,
             @Nullable Throwable failure) {}
 
-    SubtreeWalker(FluxkeeperClient client, Visitor visitor) {
+    SubtreeWalker(FluxkeeperClient client, boolean withData, Visitor visitor) {
+        this.withData = withData;
         this.client = client;
         this.visitor = visitor;
     }
@@ -110,7 +113,7 @@ final class SubtreeWalker {
         inFlight++;
         ChildrenSpec spec = new ChildrenSpec(section.parent, section.after, PAGE, false, Freshness.local());
         client.raw()
-                .listPage(spec, false)
+                .listPage(spec, withData)
                 .subscribe(
                         page -> answers.add(new PageResponse(section, page, null)),
                         failure -> answers.add(new PageResponse(section, null, failure)));
@@ -144,7 +147,7 @@ final class SubtreeWalker {
             Stat stat = child.stat();
             branch.znodes++;
             branch.bytes += stat == null ? 0 : stat.dataLength();
-            visitor.onZnode(branch, path, stat);
+            visitor.onZnode(branch, path, stat, child.data());
             if (stat != null && stat.numChildren() > 0) {
                 push(new Section(path, null, branch));
             } else if (section.branch == null) {
@@ -163,16 +166,10 @@ final class SubtreeWalker {
     /** Finds the descendants that an observation hides from this client, other than reserved znodes. */
     static void forEachUnreadable(FluxkeeperClient client, ZnodePath top, Consumer<ZnodePath> action)
             throws InterruptedException {
-        new SubtreeWalker(client, new Visitor() {
-                    @Override
-                    public void onZnode(Branch branch, ZnodePath znode, @Nullable Stat stat) {
-                        if (stat == null && !ReservedZnodes.contain(client.root(), znode)) {
-                            action.accept(znode);
-                        }
+        new SubtreeWalker(client, false, (_, znode, stat, _) -> {
+                    if (stat == null && !ReservedZnodes.contain(client.root(), znode)) {
+                        action.accept(znode);
                     }
-
-                    @Override
-                    public void onBranchEnd(Branch branch) {}
                 })
                 .run(top);
     }

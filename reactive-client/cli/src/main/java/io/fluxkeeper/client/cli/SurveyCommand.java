@@ -33,18 +33,15 @@ abstract class SurveyCommand extends ServiceCommand implements SubtreeWalker.Vis
      * @return the stat of the subtree's root
      */
     final Stat survey(BlockingClient service) throws InterruptedException {
-        return new SubtreeWalker(service.forReads(), this).run(path);
+        return new SubtreeWalker(service.forReads(), false, this).run(path);
     }
 
     @Override
-    public void onZnode(SubtreeWalker.Branch branch, ZnodePath znode, @Nullable Stat stat) {
+    public void onZnode(SubtreeWalker.Branch branch, ZnodePath znode, @Nullable Stat stat, byte @Nullable [] data) {
         if (stat == null) {
             hidden++;
         }
     }
-
-    @Override
-    public void onBranchEnd(SubtreeWalker.Branch branch) {}
 
     /**
      * Reports how many znodes were unreadable.

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.UserAccounts;
 import io.fluxkeeper.core.znode.Users;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Spec;
             "users                     list all users and the names of their tokens",
             "users add NAME            add a user",
             "users passwd NAME         change a user's password",
-            "users token NAME PROGRAM  print a new token for a program, and revoke its old one",
+            "users token NAME PROGRAM  print a new token for a program",
             "users remove NAME         remove a user and close the user's connections",
             "",
             "Passwords are read from the terminal, or from standard input.",
@@ -57,10 +58,12 @@ final class UsersCommand extends ServiceCommand {
     private boolean remove;
 
     @Option(
-            names = "--no-replace",
+            names = "--replace",
             order = 3,
-            description =
-                    "Fail if the program already has a token, instead of revoking that one. Only for 'users token'.")
+            description = "If the program already has a token, revoke that one. Only for 'users token'.")
+    private boolean replace;
+
+    @Option(names = "--no-replace", order = 3, description = "Fail if the program already has a token. This is the default.")
     private boolean noReplace;
 
     @Parameters(
@@ -91,8 +94,8 @@ final class UsersCommand extends ServiceCommand {
                             ? "--no-password is allowed only with 'users add'"
                             : "--remove is allowed only with 'users token'");
         }
-        if (noReplace && (remove || !action.equals("token"))) {
-            throw usageError("--no-replace is allowed only when 'users token' creates a token");
+        if ((replace || noReplace) && (remove || !action.equals("token"))) {
+            throw usageError("--replace and --no-replace are allowed only when 'users token' creates a token");
         }
         if (firstToken != null && (!action.equals("add") || Users.validateName(firstToken) != null)) {
             throw usageError("--with-token is allowed only with 'users add', and takes the name of a program");
@@ -103,7 +106,7 @@ final class UsersCommand extends ServiceCommand {
             service.awaitDone(service.forWrites().admin().users().add(words.get(1), null));
             issueToken(words.get(1), firstToken, service);
         } else if (remove) {
-            revokeToken(words.get(1), words.get(2), service);
+            return revokeToken(words.get(1), words.get(2), service);
         } else if (action.equals("token")) {
             issueToken(words.get(1), words.get(2), service);
         } else {
@@ -144,10 +147,14 @@ final class UsersCommand extends ServiceCommand {
         print(() -> name, () -> new JsonLine().put("name", name));
     }
 
-    /** Scripts rotate a token by repeating the command, so replacing one is no error. */
     private void issueToken(String name, String program, BlockingClient service) throws InterruptedException {
-        UserAccounts.IssuedToken issued =
-                service.awaitWrite(service.forWrites().admin().users().issueToken(name, program, !noReplace));
+        UserAccounts.IssuedToken issued;
+        try {
+            issued = service.awaitWrite(service.forWrites().admin().users().issueToken(name, program, replace && !noReplace));
+        } catch (NodeExistsException inUse) {
+            environment().console().printError("to revoke the existing token and print a new one, pass --replace");
+            throw inUse;
+        }
         print(
                 issued::token,
                 () -> new JsonLine()
@@ -157,21 +164,22 @@ final class UsersCommand extends ServiceCommand {
         if (issued.replaced()) {
             environment()
                     .console()
-                    .printError("warning: the earlier token " + program + " of " + name
-                            + " is now revoked, and its programs are disconnected until they get the new one"
-                            + " (--no-replace prevents this)");
+                    .printError("the earlier token " + program + " of " + name
+                            + " is now revoked, and its programs are disconnected until they get the new one");
         }
     }
 
-    private void revokeToken(String name, String program, BlockingClient service) throws InterruptedException {
+    private int revokeToken(String name, String program, BlockingClient service) throws InterruptedException {
         boolean revoked = service.awaitWrite(service.forWrites().admin().users().revokeToken(name, program));
-        print(() -> name, () -> new JsonLine().put("name", name).put("revoked", revoked));
         if (!revoked) {
             environment()
                     .console()
-                    .printError("warning: nothing was revoked, because " + name + " has no token named " + program
+                    .printError("NO_NODE: nothing was revoked, because " + name + " has no token named " + program
                             + "; 'fluxkeeper users' lists the tokens");
+            return Cli.REFUSED;
         }
+        print(() -> name, () -> new JsonLine().put("name", name).put("revoked", true));
+        return Cli.OK;
     }
 
     private String password(String name) throws InterruptedException {

@@ -28,12 +28,11 @@ final class ValueOptions extends DataOptions {
     @Override
     byte @Nullable [] bytes(@Nullable String typed, CommandEnvironment environment) throws InterruptedException {
         byte[] data = super.bytes(typed, environment);
-        if (data == null || data.length == 0 || data[data.length - 1] != '\n') {
+        if (data == null || !endsInNewline(data)) {
             return data;
         }
         if (stripNewline) {
-            boolean windows = data.length > 1 && data[data.length - 2] == '\r';
-            return Arrays.copyOf(data, data.length - (windows ? 2 : 1));
+            return withoutNewline(data);
         }
         String piped = STANDARD_INPUT.equals(typed) ? Text.of(data) : null;
         if (piped != null && piped.lines().count() == 1) {
@@ -43,5 +42,15 @@ final class ValueOptions extends DataOptions {
                             + " the newline, or '--file -' to keep the newline without this warning");
         }
         return data;
+    }
+
+    static boolean endsInNewline(byte[] data) {
+        return data.length > 0 && data[data.length - 1] == '\n';
+    }
+
+    /** Removes one trailing newline, if there is one. */
+    static byte[] withoutNewline(byte[] data) {
+        boolean windows = data.length > 1 && data[data.length - 2] == '\r';
+        return endsInNewline(data) ? Arrays.copyOf(data, data.length - (windows ? 2 : 1)) : data;
     }
 }

@@ -727,7 +727,7 @@ class CommandsIT {
                 request -> ServerReply.Refused.at(AT, ErrorCode.NOT_EMPTY, "/a", "it has children"));
 
         CliResult run = CliResult.withInput(
-                "create /a \"x y\"\n\nget /a\nget --bad /a\nset \"/a\ndelete /a\n", atPeer("shell"));
+                "set +e\ncreate /a \"x y\"\n\nget /a\nget --bad /a\nset \"/a\ndelete /a\n", atPeer("shell"));
 
         assertThat(run.out()).contains("/a\n").contains("x y\n");
         assertThat(run.err().lines())
@@ -742,6 +742,18 @@ class CommandsIT {
     }
 
     /** Windows editors save scripts this way. */
+    @Test
+    void aScriptStopsAtItsFirstErrorOrFailsAtItsEnd() {
+        createAnswers("/a");
+        String script = "get --bad /a\ncreate /a\n";
+
+        assertThat(CliResult.withInput(script, atPeer("shell")).code()).isEqualTo(Cli.USAGE);
+        assertThat(peer.received(ClientRequest.Create.class)).isEmpty();
+
+        assertThat(CliResult.withInput(script, atPeer("shell", "--keep-going")).code()).isEqualTo(Cli.USAGE);
+        assertThat(peer.received(ClientRequest.Create.class)).hasSize(1);
+    }
+
     @Test
     void aScriptMayHaveAByteOrderMarkWindowsLineEndsAndComments() {
         createAnswers("/a");
@@ -780,7 +792,7 @@ class CommandsIT {
                 List.of(ServerReply.Refused.of(AT, ErrorCode.SESSION_EXPIRED, "over"), new ServerReply.Deleted(AT)));
         peer.on(ClientRequest.Delete.class, request -> replies.remove());
 
-        CliResult run = CliResult.withInput("delete /a\ndelete /a\n", atPeer("shell"));
+        CliResult run = CliResult.withInput("set +e\ndelete /a\ndelete /a\n", atPeer("shell"));
 
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.err()).isEqualTo("fluxkeeper: session s1:1 has expired or was closed\n");
@@ -796,7 +808,7 @@ class CommandsIT {
             return replies.remove();
         });
 
-        CliResult run = CliResult.withInput("delete /a\ndelete /a\n", atPeer("shell"));
+        CliResult run = CliResult.withInput("set +e\ndelete /a\ndelete /a\n", atPeer("shell"));
 
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.err()).contains("warning: continuing with ensemble b2", "no peer of ensemble a1");
@@ -808,7 +820,7 @@ class CommandsIT {
         getAnswers("x".getBytes(StandardCharsets.UTF_8));
         peer.on(ClientRequest.Delete.class, request -> ServerReply.Refused.of(AT, ErrorCode.SESSION_EXPIRED, "over"));
 
-        CliResult run = CliResult.withInput("delete /a\nget /a\ncreate -e /me\n", atPeer("shell"));
+        CliResult run = CliResult.withInput("set +e\ndelete /a\nget /a\ncreate -e /me\n", atPeer("shell"));
 
         assertThat(run.err()).isEqualTo("fluxkeeper: session s1:1 has expired or was closed\n");
         assertThat(run.out()).isEqualTo("x\n/me\n");

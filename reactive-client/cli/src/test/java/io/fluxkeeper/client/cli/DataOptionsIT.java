@@ -116,10 +116,12 @@ class DataOptionsIT {
 
     /** A script that means to store a literal dash has empty standard input. */
     @Test
-    void aDashWithoutInputIsStoredAsADash() {
-        assertThat(run("", "set", "/a", "-").err())
-                .isEqualTo(
-                        "fluxkeeper: standard input is empty, so a literal '-' is stored; use '--file -' to store empty data\n");
+    void aDashWithoutInputIsRefused() {
+        CliResult refused = run("", "set", "/a", "-");
+        assertThat(refused.code()).isEqualTo(Cli.USAGE);
+        assertThat(refused.err()).contains("standard input is empty");
+
+        run("-", "set", "/a", "-");
         assertThat(storedText()).isEqualTo("-");
     }
 

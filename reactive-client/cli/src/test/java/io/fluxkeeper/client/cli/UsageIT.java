@@ -38,7 +38,7 @@ class UsageIT {
             get /a\uD83D\uDE00 | PATH: character U+1F600 at index 2 is not allowed in a path (see fluxkeeper get --help)
             create --ttl 99999d /a | --ttl: a TTL must be at most 12725d, not '99999d' (see fluxkeeper create --help)
             put /a | Missing required parameter: 'DATA', or --file FILE (see fluxkeeper put --help)
-            completion fish | the shell must be bash, not 'fish' (see fluxkeeper completion --help)
+            completion fish | the shell must be bash or zsh, not 'fish' (see fluxkeeper completion --help)
             lock a -- true | PATH: a path must start with /: "a"; did you mean /a? (see fluxkeeper lock --help)
             lock -n -w 1s /a -- true | --try, --wait=TIME are mutually exclusive (specify only one) (see fluxkeeper lock --help)
             delete /a/ | PATH: a path must not end with /: "/a/"; did you mean /a? (see fluxkeeper delete --help)

@@ -124,27 +124,28 @@ class UsersCommandIT {
     }
 
     @Test
-    void replacingATokenIsReportedAndCanBeForbidden() {
+    void aTokenIsReplacedOnlyOnRequest() {
         account = new Account(null, new TreeMap<>()).toBytes();
         assertThat(run("", "token", "anna", "job").err()).isEmpty();
 
-        CliResult second = run("", "token", "anna", "job");
+        CliResult second = run("", "token", "--replace", "anna", "job");
         assertThat(second.code()).isZero();
         assertThat(second.err()).contains("the earlier token job of anna is now revoked");
 
-        CliResult third = run("", "token", "--no-replace", "anna", "job");
+        CliResult third = run("", "token", "anna", "job");
+        assertThat(third.err()).contains("--replace");
         assertThat(third.code()).isEqualTo(Cli.REFUSED);
         assertThat(third.out()).isEmpty();
         assertThat(Account.of(account).tokenHash(second.out().strip())).isNotNull();
     }
 
     @Test
-    void revokingAMistypedTokenSaysThatNothingWasRevoked() {
+    void revokingAMistypedTokenFails() {
         account = new Account(null, new TreeMap<>()).withToken("job", "secret").toBytes();
 
         CliResult run = run("", "--json", "token", "--remove", "anna", "jbo");
 
         assertThat(run.err()).contains("nothing was revoked");
-        assertThat(run.out()).contains("\"revoked\":false");
+        assertThat(run.code()).isEqualTo(Cli.REFUSED);
     }
 }

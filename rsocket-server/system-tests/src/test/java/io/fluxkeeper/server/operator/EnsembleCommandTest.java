@@ -93,10 +93,10 @@ class EnsembleCommandTest {
     }
 
     @Test
-    void removingAnUnknownPeerSaysSo() {
+    void removingAnUnknownPeerFails() {
         Run run = commands.run("ensemble", "9=none");
 
-        assertThat(run.code()).isZero();
+        assertThat(run.code()).isOne();
         assertThat(run.err()).contains("peer 9 is not a member");
         assertThat(run.out()).doesNotContain("can be stopped");
     }
@@ -144,7 +144,7 @@ class EnsembleCommandTest {
             closed.ready().block(SOON);
             PeerId leader = closed.leader().orElseThrow();
             PeerId follower = new PeerId(leader.value() % 3 + 1);
-            assertThat(runAt(closed, leader, "ensemble", "9=none").code()).isZero();
+            assertThat(runAt(closed, leader, "ensemble", "9=none").code()).isOne();
             assertThat(runAt(closed, leader, "ensemble", "0=none").err()).contains("not 0");
             assertThat(runAt(closed, leader, "get", MemberList.PATH).err()).contains("NO_NODE");
 

@@ -146,6 +146,17 @@ class EverydayCommandsTest {
     }
 
     @Test
+    void zshAsksForTheTypedPathAndKeepsTheNamesAsText() throws Exception {
+        String script = "compdef() { : }\n" + cli.run("completion", "zsh").out() + """
+                fluxkeeper() { [[ $(cat) == 'fluxkeeper get /a\\ b' ]] && print -rl -- '' ' $c' }
+                compadd() { print -rl -- "${@:4}" }
+                words=(fluxkeeper get '/a\\ b') CURRENT=3 PREFIX='/a\\ b'
+                _fluxkeeper
+                """;
+        assertThat(Launcher.command("zsh", "-fc", script).run().output().lines()).containsExactly("/a b", "/a b $c");
+    }
+
+    @Test
     void anEarlierValueIsFoundAndRead() throws IOException {
         String before = zxidOf(cli.run("--json", "create", "/app"));
         String good = zxidOf(cli.run("--json", "create", "/app/rate", "good"));
