@@ -94,8 +94,10 @@ public record ZooKeeperFence(Path logDir) {
     /** Returns the sentences to append to a message about an unfinished take-over; empty if there is no fence. */
     public String wayBack() {
         return Files.exists(file())
-                ? ". ZooKeeper is fenced. To go back before any peer has served, stop all peers, empty their data directories, delete "
-                        + file() + " on every server, and start ZooKeeper"
+                ? ". ZooKeeper is fenced. If " + file()
+                        + " ends with COMPLETE on any server, the peers have served: keep their data, and start a peer that waits"
+                        + " without --take-over. To go back otherwise, stop all peers, empty their data directories, delete that file"
+                        + " on every server, and start ZooKeeper"
                 : "";
     }
 

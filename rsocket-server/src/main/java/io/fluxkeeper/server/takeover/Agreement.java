@@ -2,6 +2,7 @@ package io.fluxkeeper.server.takeover;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.takeover.Report.Phase;
+import io.fluxkeeper.server.takeover.Report.Verdict;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -21,10 +22,15 @@ record Agreement(Report own, List<Report> all) {
         /** Convert this server's state too, because it ends at the winner's zxid. That saves a snapshot transfer. */
         PREPARE,
         /** Start with the prepared state if it equals the installed one, and otherwise empty. */
-        JOIN
+        JOIN,
+        /** Start empty, as after the loss of a disk, because other peers have served. */
+        REJOIN
     }
 
     Step next() {
+        if (!in(Phase.COMPLETE).isEmpty()) {
+            return own.phase() == Phase.FENCED ? Step.REJOIN : Step.WAIT;
+        }
         if (!membersWithLostFiles().isEmpty()) {
             return Step.WAIT;
         }
@@ -51,7 +57,10 @@ record Agreement(Report own, List<Report> all) {
 
     /** Peers that start before ZooKeeper, as after a power cut, must not mistake that for the operator's signal. */
     private boolean isArmed() {
-        return !in(Phase.FENCED).isEmpty() || validFindings().anyMatch(Report.Findings::armed);
+        return !in(Phase.FENCED).isEmpty()
+                || validFindings().anyMatch(found -> found.verdict() == Verdict.READY)
+                        && all.stream().noneMatch(report -> report.findings().verdict() == Verdict.CALLED_OFF)
+                        && checks().verdictOr(Verdict.READY) == Verdict.READY;
     }
 
     /** A peer that saw no quorum while the ensemble was rebuilt still has its findings about the old ensemble. */
@@ -120,13 +129,18 @@ record Agreement(Report own, List<Report> all) {
 
     /** Tells the operator what the take-over waits for. */
     String describe() {
+        if (!in(Phase.COMPLETE).isEmpty()) {
+            return "peers " + in(Phase.COMPLETE) + " have served, so ZooKeeper's data is outdated; "
+                    + (next() == Step.REJOIN
+                            ? "joining them"
+                            : "stop ZooKeeper, and start this peer without --take-over");
+        }
         // A peer installs only after every server is fenced, so the operator has gone back since.
         if ((own.phase() == Phase.RUNNING || own.phase() == Phase.STOPPED)
                 && !in(Phase.INSTALLED).isEmpty()) {
             return "not ready: peers " + in(Phase.INSTALLED)
                     + " hold the state of an earlier take-over; stop them, empty their data directories, and start them again";
         }
-        List<Check> checks = checks().blocking();
         List<PeerId> running = in(Phase.RUNNING);
         if (running.isEmpty()
                 && in(Phase.UNREACHABLE).isEmpty()
@@ -140,25 +154,24 @@ record Agreement(Report own, List<Report> all) {
             } else if (isArmed()) {
                 return "taking over";
             } else if (in(Phase.BUSY).isEmpty()) {
-                return "not ready: no peer has seen ZooKeeper running and ready; start ZooKeeper";
+                return "not ready: ZooKeeper stopped while the peers were not ready; start ZooKeeper";
             }
         }
         String last = running.size() == 1 ? " (a restart or crash of this last server counts too)" : "";
-        for (Check check : checks) {
-            if (check.failed()) {
-                boolean mayStart = isArmed()
-                        && !running.isEmpty()
-                        && !hasDryRun()
-                        && running.size() + in(Phase.STOPPED).size() == all.size();
-                return "not ready: " + check.detail()
-                        + (mayStart
-                                ? ". The peers were ready before, so stopping servers " + running
-                                        + " still starts the take-over" + last
-                                : "");
-            }
+        Check problem = checks().problem().orElse(null);
+        if (problem != null) {
+            boolean mayStart = isArmed()
+                    && !running.isEmpty()
+                    && !hasDryRun()
+                    && running.size() + in(Phase.STOPPED).size() == all.size();
+            return "not ready: " + problem.detail()
+                    + (mayStart
+                            ? ". The peers were ready before, so stopping servers " + running
+                                    + " still starts the take-over" + last
+                            : "");
         }
         // The operator may rely on this line even if a peer dies next.
-        return all.stream().allMatch(report -> report.findings().armed())
+        return all.stream().allMatch(report -> report.findings().verdict() == Verdict.READY)
                 ? "ready to take over: stop ZooKeeper servers " + running + last
                 : "not ready: the peers are checking ZooKeeper's files";
     }

@@ -24,13 +24,17 @@ record Check(Topic topic, Result result, String detail) {
     enum Result {
         PASS,
         WARN,
-        /** The check could not be made. That fails a dry run, but does not block a take-over. */
+        /** The check could not be made. That fails a dry run, and blocks a take-over. */
         UNKNOWN,
         FAIL
     }
 
     static String label(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    boolean blocks() {
+        return result == Result.UNKNOWN || result == Result.FAIL;
     }
 
     boolean failed() {

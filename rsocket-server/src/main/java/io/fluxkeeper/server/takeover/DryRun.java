@@ -65,8 +65,7 @@ final class DryRun {
                                     + " MiB cannot hold ZooKeeper's tree with its values; raise -Xmx to at least ZooKeeper's heap"));
             checks = checklist.all();
         }
-        boolean ready =
-                checks.stream().allMatch(check -> check.result() == Result.PASS || check.result() == Result.WARN);
+        boolean ready = checks.stream().noneMatch(Check::blocks);
         if (json) {
             out.println(toJson(ready).toString());
         } else {
@@ -98,7 +97,7 @@ final class DryRun {
                 "Dry run: loading ZooKeeper's files, and waiting up to {} s for the other peers",
                 startWait.toSeconds());
         try (StatusPort status = new StatusPort(config);
-                ReportExchange exchange = new ReportExchange(config, ports);
+                ReportExchange exchange = new ReportExchange(config, ports, Phase.BUSY);
                 SourceMonitor monitor = new SourceMonitor(config, zooCfg, setup, exchange, checklist)) {
             status.show("dry run: this peer checks ZooKeeper, and will not take over");
             long start = System.nanoTime();

@@ -6,9 +6,12 @@ import io.fluxkeeper.server.takeover.Check.Topic;
 import io.fluxkeeper.server.takeover.Report.Fit;
 import io.fluxkeeper.server.takeover.Report.Phase;
 import io.fluxkeeper.server.takeover.Report.Purpose;
+import io.fluxkeeper.server.takeover.Report.Verdict;
 import io.fluxkeeper.server.takeover.ServerState.Mode;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -72,9 +75,30 @@ final class EnsembleChecks {
         return !in(Phase.BUSY).isEmpty() || (showsLoad() && !having(Fit.PENDING).isEmpty());
     }
 
-    /** The checks that can block a take-over. Their details name no znode. */
-    List<Check> blocking() {
-        return List.of(peers(), quorum(), epochs());
+    /** The checks of the whole ensemble. Their details name no znode. */
+    List<Check> checks() {
+        return List.of(quorum(), epochs(), peers());
+    }
+
+    /** The check that best explains why the peers are not ready. */
+    Optional<Check> problem() {
+        return checks().stream().filter(Check::blocks).max(Comparator.comparing(Check::result));
+    }
+
+    /**
+     * Judges the checks while ZooKeeper serves. There is no verdict without a quorum, which the operator's stop also ends, or while
+     * a peer restarts, since a take-over must survive that.
+     */
+    Verdict verdictOr(Verdict last) {
+        if (all.stream()
+                .anyMatch(report -> report.phase() == Phase.NOT_READY
+                        && report.server().mode().mayServe())) {
+            return Verdict.CALLED_OFF;
+        }
+        if (!showsLoad() || isPending()) {
+            return last;
+        }
+        return problem().isEmpty() ? Verdict.READY : Verdict.CALLED_OFF;
     }
 
     private Check peers() {
@@ -94,6 +118,11 @@ final class EnsembleChecks {
             problem = "the peers are checking ZooKeeper's files";
         } else if (dryRun && !all.stream().allMatch(EnsembleChecks::hasGoodFiles)) {
             problem = "a take-over has begun on other peers";
+        } else if (!having(Fit.UNKNOWN).isEmpty()) {
+            return new Check(
+                    Topic.PEERS,
+                    Result.UNKNOWN,
+                    "peers " + having(Fit.UNKNOWN) + " cannot make every check; their logs name the remedy");
         } else {
             return new Check(Topic.PEERS, Result.PASS, "peers " + ids(all) + " follow their servers");
         }
@@ -176,8 +205,7 @@ final class EnsembleChecks {
                 ? new Check(
                         Topic.VERSION,
                         Result.UNKNOWN,
-                        "ZooKeeper's version is unknown; if it is before 3.8.4 or 3.9.2,"
-                                + " run `fluxkeeper settings zooKeeperExistsAcl=0` after the take-over")
+                        "a server does not name its version in answer to srvr; upgrade it, or use import-zookeeper instead")
                 : new Check(Topic.VERSION, Result.PASS, "ZooKeeper " + versions);
     }
 

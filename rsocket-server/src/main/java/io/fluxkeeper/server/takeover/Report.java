@@ -34,14 +34,24 @@ record Report(PeerId peer, Phase phase, long epoch, long zxid, long digest, Serv
         /** The ZooKeeper server has stopped, and cannot start again. */
         FENCED,
         /** The peer's data directory holds ZooKeeper's last state. */
-        INSTALLED
+        INSTALLED,
+        /** The peer has served, so ZooKeeper's data is outdated. */
+        COMPLETE
     }
 
     /** Whether a peer's limits hold ZooKeeper's sessions, connections and watches. */
     enum Fit {
         PENDING,
         FITS,
+        UNKNOWN,
         TOO_SMALL
+    }
+
+    /** The outcome of all checks when they could last be judged. Stopping ZooKeeper makes checks fail, but does not change it. */
+    enum Verdict {
+        NONE,
+        READY,
+        CALLED_OFF
     }
 
     enum Purpose {
@@ -54,11 +64,10 @@ record Report(PeerId peer, Phase phase, long epoch, long zxid, long digest, Serv
     /**
      * A peer's conclusions from all reports.
      *
-     * @param armed whether the peer has ever seen every check pass
      * @param quorum the last one that the peer has seen; final from {@link Phase#FENCED} on
      */
-    record Findings(boolean armed, Fit fit, ServingQuorum quorum, Purpose purpose) {
-        static final Findings NONE = new Findings(false, Fit.PENDING, ServingQuorum.NONE, Purpose.TAKE_OVER);
+    record Findings(Verdict verdict, Fit fit, ServingQuorum quorum, Purpose purpose) {
+        static final Findings NONE = new Findings(Verdict.NONE, Fit.PENDING, ServingQuorum.NONE, Purpose.TAKE_OVER);
     }
 
     static Report of(PeerId peer, Phase phase) {
@@ -66,7 +75,7 @@ record Report(PeerId peer, Phase phase, long epoch, long zxid, long digest, Serv
     }
 
     static Report vote(PeerId peer, long epoch, long zxid, ServingQuorum quorum) {
-        Findings fixed = new Findings(true, Fit.FITS, quorum, Purpose.TAKE_OVER);
+        Findings fixed = new Findings(Verdict.READY, Fit.FITS, quorum, Purpose.TAKE_OVER);
         return new Report(peer, Phase.FENCED, epoch, zxid, 0, ServerState.STOPPED, fixed);
     }
 
@@ -84,7 +93,7 @@ record Report(PeerId peer, Phase phase, long epoch, long zxid, long digest, Serv
     }
 
     String encode() {
-        return phase + " " + epoch + " " + zxid + " " + digest + " " + findings.armed + " " + findings.fit + " "
+        return phase + " " + epoch + " " + zxid + " " + digest + " " + findings.verdict + " " + findings.fit + " "
                 + findings.quorum.encode() + " " + findings.purpose + " " + server.encode();
     }
 
@@ -101,7 +110,7 @@ record Report(PeerId peer, Phase phase, long epoch, long zxid, long digest, Serv
                 Long.parseLong(fields.get(3)),
                 ServerState.decode(fields.subList(8, FIELDS)),
                 new Findings(
-                        Boolean.parseBoolean(fields.get(4)),
+                        Verdict.valueOf(fields.get(4)),
                         Fit.valueOf(fields.get(5)),
                         ServingQuorum.decode(fields.get(6)),
                         Purpose.valueOf(fields.get(7))));

@@ -69,10 +69,10 @@ final class ReportExchange implements AutoCloseable {
     private volatile DatedReport own;
 
     /** @param ports one port for each peer in the order of their ids, or none for the defaults */
-    ReportExchange(ServerConfig config, List<Integer> ports) {
+    ReportExchange(ServerConfig config, List<Integer> ports, Phase phase) {
         Map<PeerId, HostPort> addresses = addresses(config, ports);
         this.config = config;
-        this.own = new DatedReport(Report.of(config.id(), Phase.BUSY));
+        this.own = new DatedReport(Report.of(config.id(), phase));
         this.tls = TlsPorts.ofPeers(config);
         int port = Objects.requireNonNull(addresses.remove(config.id())).port();
         if (!addresses.isEmpty()) {
@@ -83,8 +83,14 @@ final class ReportExchange implements AutoCloseable {
                     channel -> tls.begin(channel, SILENCE_MAX),
                     this::serve);
             resources.add(listener::close);
-            addresses.forEach((peer, address) -> resources.add(follow(peer, address, listener.loops())));
+            if (needsReports()) {
+                addresses.forEach((peer, address) -> resources.add(follow(peer, address, listener.loops())));
+            }
         }
+    }
+
+    private boolean needsReports() {
+        return own.report().phase() != Phase.INSTALLED && own.report().phase() != Phase.COMPLETE;
     }
 
     private static Map<PeerId, HostPort> addresses(ServerConfig config, List<Integer> ports) {
@@ -150,6 +156,7 @@ final class ReportExchange implements AutoCloseable {
                 .subscribeOn(Schedulers.boundedElastic()) // resolving the host blocks
                 .flatMapMany(ReportExchange::linesOf)
                 .timeout(SILENCE_MAX)
+                .takeWhile(line -> needsReports())
                 .doOnNext(line -> {
                     if (!line.startsWith(prefix)) {
                         throw new IllegalArgumentException("it has another id, ensemble, consensus or release");
@@ -162,7 +169,7 @@ final class ReportExchange implements AutoCloseable {
                 .onErrorComplete()
                 .doOnComplete(() -> received.remove(peer))
                 .then(Mono.delay(REDIAL_DELAY))
-                .repeat(() -> own.report().phase() != Phase.INSTALLED)
+                .repeat(this::needsReports)
                 .subscribe();
     }
 
@@ -192,7 +199,7 @@ final class ReportExchange implements AutoCloseable {
     }
 
     private void logOnce(PeerId peer, String failure) {
-        if (own.report().phase() != Phase.INSTALLED && !failure.equals(loggedFailures.put(peer, failure))) {
+        if (needsReports() && !failure.equals(loggedFailures.put(peer, failure))) {
             LOG.info("No take-over report from peer {} at {}", peer, failure);
         }
     }

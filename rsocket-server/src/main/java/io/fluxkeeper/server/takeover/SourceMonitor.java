@@ -13,11 +13,13 @@ import io.fluxkeeper.server.takeover.Report.Findings;
 import io.fluxkeeper.server.takeover.Report.Fit;
 import io.fluxkeeper.server.takeover.Report.Phase;
 import io.fluxkeeper.server.takeover.Report.Purpose;
+import io.fluxkeeper.server.takeover.Report.Verdict;
 import io.fluxkeeper.server.tool.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,7 +56,7 @@ final class SourceMonitor implements AutoCloseable {
     private boolean matched;
 
     private long epoch;
-    private boolean armed;
+    private Verdict verdict = Verdict.NONE;
     private Fit fit = Fit.PENDING;
     private ServingQuorum quorum = ServingQuorum.NONE;
     private long nextCheckNanos = System.nanoTime();
@@ -94,7 +96,7 @@ final class SourceMonitor implements AutoCloseable {
                 mirror.zxid(),
                 0,
                 probe.state(),
-                new Findings(armed, fit, quorum, purpose)));
+                new Findings(verdict, fit, quorum, purpose)));
         judge(agreement.checks(), purpose);
         return agreement;
     }
@@ -133,7 +135,8 @@ final class SourceMonitor implements AutoCloseable {
             mirror.requireIntactEnd();
             return read();
         });
-        boolean mayBePaused = !running && armed; // clients may be waiting, so do no more than is necessary
+        // Clients may be waiting, so do no more than is necessary.
+        boolean mayBePaused = !running && verdict == Verdict.READY;
         if (summary == null || !mayBePaused || !readiness.stillPasses(mirror, summary)) {
             summary = readiness.check(mirror, setup, !mayBePaused);
         }
@@ -189,16 +192,15 @@ final class SourceMonitor implements AutoCloseable {
     private void judge(EnsembleChecks ensemble, Purpose purpose) {
         ServingQuorum serving = ensemble.servingQuorum();
         quorum = serving.voters().isEmpty() ? quorum : serving;
-        List<Check> blocking = ensemble.blocking();
-        blocking.forEach(checklist::put);
+        ensemble.checks().forEach(checklist::put);
+        verdict = purpose == Purpose.TAKE_OVER ? ensemble.verdictOr(verdict) : Verdict.NONE;
         if (summary != null && ensemble.showsLoad()) {
-            checklist.putAndLog(ensemble.version());
-            List<Check> load = capacity.check(summary.tree(), ensemble.serving());
+            List<Check> load = new ArrayList<>(capacity.check(summary.tree(), ensemble.serving()));
+            load.add(ensemble.version());
             load.forEach(checklist::putAndLog);
-            fit = load.stream().anyMatch(Check::failed) ? Fit.TOO_SMALL : Fit.FITS;
-            armed |= purpose == Purpose.TAKE_OVER
-                    && fit == Fit.FITS
-                    && blocking.stream().noneMatch(Check::failed);
+            fit = load.stream().anyMatch(Check::failed)
+                    ? Fit.TOO_SMALL
+                    : load.stream().anyMatch(Check::blocks) ? Fit.UNKNOWN : Fit.FITS;
         }
     }
 

@@ -6,6 +6,7 @@ import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.migration.ZooKeeperFence;
 import io.fluxkeeper.server.migration.ZooKeeperMirror;
 import io.fluxkeeper.server.migration.zoocfg.ZooKeeperSetup;
+import io.fluxkeeper.server.takeover.Agreement.Step;
 import io.fluxkeeper.server.takeover.Report.Phase;
 import io.fluxkeeper.server.tool.Tools;
 import java.io.IOException;
@@ -57,8 +58,8 @@ final class Standby {
         this.staging = new Staging(config);
     }
 
-    /** Blocks until the operator has stopped ZooKeeper. Returns whether this peer has won the election. */
-    boolean run() throws IOException, InterruptedException {
+    /** Blocks until the operator has stopped ZooKeeper. Returns the last step. */
+    Step run() throws IOException, InterruptedException {
         LOG.info("Take-over: loading ZooKeeper's files, and timing a trial conversion");
         try (monitor) {
             while (true) {
@@ -70,12 +71,17 @@ final class Standby {
                         case FENCE -> raiseFence(agreement.lastQuorum());
                         case INSTALL -> {
                             install(agreement);
-                            return true;
+                            return Step.INSTALL;
                         }
                         case PREPARE -> prepare(agreement);
                         case JOIN -> {
                             join(agreement);
-                            return false;
+                            return Step.JOIN;
+                        }
+                        case REJOIN -> {
+                            staging.discard();
+                            fence.write(ZooKeeperFence.Stage.COMPLETE);
+                            return Step.REJOIN;
                         }
                     }
                 } catch (IOException failure) {
@@ -174,7 +180,7 @@ final class Standby {
     }
 
     private void show(Agreement agreement) {
-        String state = agreement.describe() + fence.wayBack();
+        String state = agreement.describe() + (agreement.next() == Step.REJOIN ? "" : fence.wayBack());
         String note = vote != null ? state : state + monitor.figures(agreement);
         status.show(note);
         if (!state.equals(logged)) {

@@ -12,6 +12,7 @@ import io.fluxkeeper.server.migration.ZooKeeperFence.Stage;
 import io.fluxkeeper.server.migration.zoocfg.ZooKeeperSetup;
 import io.fluxkeeper.server.runtime.PeerAssembly;
 import io.fluxkeeper.server.runtime.PeerComponents;
+import io.fluxkeeper.server.takeover.Agreement.Step;
 import io.fluxkeeper.server.takeover.Report.Phase;
 import io.fluxkeeper.server.tool.Tools;
 import io.fluxkeeper.server.zookeeper.sasl.SaslService;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,8 +44,11 @@ public final class TakeOver {
     /** Null unless the server beside this peer is fenced. */
     private @Nullable StartGuard guard;
 
-    /** Tells the other peers that the state is installed here; null on those peers. */
+    /** Tells the other peers that the state is installed here, or that this peer has served; null otherwise. */
     private @Nullable ReportExchange exchange;
+
+    /** Null until {@link #await} is called. */
+    private @Nullable ServerConfig peer;
 
     TakeOver(@Nullable Path zooCfg, List<Integer> ports) {
         this.zooCfg = zooCfg;
@@ -57,6 +62,7 @@ public final class TakeOver {
      * @throws StartException if this peer cannot take over
      */
     public ServerConfig await(ServerConfig config, ConfigText text, Runnable warmUp) {
+        peer = config;
         Path file = zooCfg;
         Staging staging = new Staging(config);
         try {
@@ -86,10 +92,11 @@ public final class TakeOver {
                 return Rejoin.begin(config, text);
             }
             guard = new StartGuard(fence, reservation);
-            if (fence.stage() == Stage.COMPLETE) {
+            if (fence.stage() == Stage.COMPLETE || standBy(config, file, setup, warmUp) == Step.REJOIN) {
                 return Rejoin.begin(config, text);
             }
-            standBy(config, file, setup, warmUp);
+            pending = fence;
+            LOG.info("ZooKeeper's last state is installed. Starting the peer");
             return config;
         } catch (IOException failure) {
             throw new StartException("cannot take over: " + Tools.describe(failure), failure);
@@ -99,7 +106,7 @@ public final class TakeOver {
         }
     }
 
-    private void standBy(ServerConfig config, Path file, ZooKeeperSetup setup, Runnable warmUp)
+    private Step standBy(ServerConfig config, Path file, ZooKeeperSetup setup, Runnable warmUp)
             throws IOException, InterruptedException {
         requireUsable(config, setup);
         ZooKeeperFence fence = new ZooKeeperFence(setup.logDir());
@@ -107,22 +114,20 @@ public final class TakeOver {
             PortReservation.requireNewPortsFree(config, setup);
         }
         try (StatusPort status = new StatusPort(config)) {
-            ReportExchange reports = new ReportExchange(config, ports);
+            ReportExchange reports = new ReportExchange(config, ports, Phase.BUSY);
             try {
                 if (fence.stage() == null) {
                     warmUp.run();
                 }
-                if (new Standby(config, file, setup, reports, status, reservation).run()) {
-                    exchange = reports;
-                }
+                Step last = new Standby(config, file, setup, reports, status, reservation).run();
+                exchange = last == Step.INSTALL ? reports : null;
+                return last;
             } finally {
                 if (exchange == null) {
                     reports.close();
                 }
             }
         }
-        pending = fence;
-        LOG.info("ZooKeeper's last state is installed. Starting the peer");
     }
 
     private static void requireNoRestore(ServerConfig config) throws IOException {
@@ -165,8 +170,19 @@ public final class TakeOver {
         guard = stage == null ? null : new StartGuard(fence, reservation);
         pending = stage == null || stage == Stage.COMPLETE ? null : fence;
         if (stage == Stage.SOURCE) {
-            exchange = new ReportExchange(config, ports);
-            exchange.publish(Report.of(config.id(), Phase.INSTALLED));
+            exchange = new ReportExchange(config, ports, Phase.INSTALLED);
+        } else if (stage == Stage.COMPLETE) {
+            reportComplete(config);
+        }
+    }
+
+    /** A peer that is emptied before it has served learns only from these reports that the take-over is over. */
+    private void reportComplete(ServerConfig config) {
+        try {
+            exchange = exchange == null ? new ReportExchange(config, ports, Phase.COMPLETE) : exchange;
+            exchange.publish(Report.of(config.id(), Phase.COMPLETE));
+        } catch (StartException | ConfigException unusable) {
+            LOG.warn("Cannot report the take-over to the other peers; remove --take-over: {}", unusable.getMessage());
         }
     }
 
@@ -188,10 +204,8 @@ public final class TakeOver {
 
     /** Call when the peer serves. All peers have then left the standby, because the bootstrap needs them all. Blocks. */
     public void complete() {
-        if (exchange != null) {
-            exchange.close();
-        }
         if (pending != null) {
+            reportComplete(Objects.requireNonNull(peer));
             try {
                 pending.write(Stage.COMPLETE);
                 LOG.info(
@@ -203,5 +217,13 @@ public final class TakeOver {
                         Tools.describe(failure));
             }
         }
+    }
+
+    /** Frees the ports, as the end of the process does. */
+    void close() throws IOException {
+        if (exchange != null) {
+            exchange.close();
+        }
+        reservation.release();
     }
 }

@@ -8,6 +8,7 @@ import io.fluxkeeper.server.takeover.Report.Findings;
 import io.fluxkeeper.server.takeover.Report.Fit;
 import io.fluxkeeper.server.takeover.Report.Phase;
 import io.fluxkeeper.server.takeover.Report.Purpose;
+import io.fluxkeeper.server.takeover.Report.Verdict;
 import io.fluxkeeper.server.takeover.ServerState.Mode;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,7 +23,7 @@ class AgreementTest {
     }
 
     private static Report running(int peer, Mode mode, Purpose purpose) {
-        Findings armed = new Findings(true, Fit.FITS, ServingQuorum.NONE, purpose);
+        Findings armed = new Findings(Verdict.READY, Fit.FITS, ServingQuorum.NONE, purpose);
         return new Report(new PeerId(peer), Phase.RUNNING, 1, 1, 0, new ServerState(mode, true, "3.9.7", 1, 1), armed);
     }
 
@@ -47,6 +48,22 @@ class AgreementTest {
         assertThat(steps(booted, Report.of(new PeerId(2), Phase.STOPPED))).containsOnly(Step.WAIT);
         assertThat(steps(booted, report(2, Phase.STOPPED, 1, 1))).containsOnly(Step.FENCE);
         assertThat(steps(booted, Report.of(new PeerId(2), Phase.FENCED))).containsExactly(Step.FENCE, Step.WAIT);
+    }
+
+    @Test
+    void onePeerThatHasCalledTheTakeOverOffOutweighsThoseThatMissedTheFailure() {
+        Findings calledOff = new Findings(Verdict.CALLED_OFF, Fit.FITS, ServingQuorum.NONE, Purpose.TAKE_OVER);
+        Report witness = new Report(new PeerId(1), Phase.STOPPED, 1, 1, 0, ServerState.STOPPED, calledOff);
+        assertThat(steps(witness, report(2, Phase.STOPPED, 1, 1))).containsOnly(Step.WAIT);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOT_READY", "RUNNING", "STOPPED"})
+    void aPeerWithoutAGoodFenceLearnsThatTheOthersHaveServed(Phase phase) {
+        Report own = report(1, phase, 2, 9);
+        Agreement agreement = new Agreement(own, List.of(own, Report.of(new PeerId(2), Phase.COMPLETE)));
+        assertThat(agreement.next()).isEqualTo(Step.WAIT);
+        assertThat(agreement.describe()).contains("peers [2] have served", "without --take-over");
     }
 
     @Test

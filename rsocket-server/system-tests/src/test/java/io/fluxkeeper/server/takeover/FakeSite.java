@@ -182,7 +182,9 @@ final class FakeSite implements AutoCloseable {
         threads.shutdownNow();
         assertThatCode(() -> threads.awaitTermination(SOON.toSeconds(), TimeUnit.SECONDS))
                 .doesNotThrowAnyException();
-        takeOvers.forEach(TakeOver::complete);
+        for (TakeOver takeOver : takeOvers) {
+            assertThatCode(takeOver::close).doesNotThrowAnyException();
+        }
         stopServers();
         TestPorts.giveBack(ports);
     }

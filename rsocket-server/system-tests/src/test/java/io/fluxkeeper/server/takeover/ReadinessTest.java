@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What "ready" says about the running ensemble, and what follows it. */
 class ReadinessTest {
     private static final String READY = "ready to take over";
+    private static final String CALLED_OFF = "not ready: ZooKeeper stopped while the peers were not ready";
 
     @TempDir
     private Path directory;
@@ -101,12 +102,111 @@ class ReadinessTest {
             List<Future<ServerConfig>> peers = site.standBy();
             site.awaitStatus(READY);
             site.stopLeader();
+            site.awaitStatus(READY, "servers [1, 2]");
+            site.server(1).close();
+            site.awaitStatus("not ready: ZooKeeper has no quorum", "stopping servers [2] still starts the take-over");
             site.write(3, 0x5_0000_0001L, new DataTree(), Map.of());
-            site.awaitStatus("not ready: servers [3]", "stopping servers [1, 2] still starts the take-over");
             site.stopServers();
             peers.forEach(peer -> assertThat(peer).succeedsWithin(SOON));
             assertThat(site.fence(2).stage()).isEqualTo(Stage.SOURCE);
             assertThat(site.fence(3).stage()).isEqualTo(Stage.FENCED);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLaterCheckThatDoesNotPassCallsTheTakeOverOff(boolean fails) throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            site.text(1).set(ConfigKey.CONNECTIONS_MAX, "10");
+            site.standBy();
+            site.awaitStatus(READY);
+            if (fails) {
+                site.server(2).connections = 11;
+            } else {
+                site.server(2).version = "custom";
+            }
+            site.awaitStatus(fails ? "not ready: peers [1] cannot hold" : "not checked: [version]");
+            assertThat(site.status(1)).contains("not ready").doesNotContain("still starts");
+
+            site.stopServers();
+
+            site.awaitStatus(CALLED_OFF);
+            assertNobodyFencesAfterTheStop(site);
+        }
+    }
+
+    @Test
+    void filesThatAreRepairedAfterTheStopStartNoTakeOver() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 1)) {
+            site.standBy();
+            site.awaitStatus(READY);
+            Path moved = Files.move(site.files(1), directory.resolve("moved"));
+            site.awaitStatus("not ready: see the logs");
+            site.stopServers();
+
+            Files.move(moved, site.files(1));
+
+            site.awaitStatus(CALLED_OFF);
+        }
+    }
+
+    @Test
+    void aTakeOverThatWasCalledOffIsOnAgainOnceTheChecksPass() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 1)) {
+            site.server(1).version = "custom";
+            Future<ServerConfig> peer = site.standBy().getFirst();
+            site.awaitStatus("not ready", "not checked: [version]");
+            site.server(1).version = "3.9.7";
+            site.awaitStatus(READY);
+            site.stopServers();
+            assertThat(peer).succeedsWithin(SOON);
+        }
+    }
+
+    /** The peer's fence is not complete, because the peer has never served. Peer 3 has won the election. */
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true", "3, false"})
+    void aPeerThatIsEmptiedBeforeItServesJoinsTheOthers(int emptied, boolean othersRestart) throws Exception {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            List<TakeOver> takeOvers = site.ids.stream().map(site::takeOver).toList();
+            List<Future<ServerConfig>> peers = site.ids.stream()
+                    .map(id -> site.standBy(id, takeOvers.get(id - 1)))
+                    .toList();
+            site.awaitStatus(READY);
+            site.stopServers();
+            peers.forEach(peer -> assertThat(peer).succeedsWithin(SOON));
+            takeOvers.get(emptied - 1).close();
+            Path data = Files.createDirectories(peers.get(emptied - 1).get().data());
+            Files.move(data, directory.resolve("emptied"));
+            for (int id : site.ids.stream().filter(id -> id != emptied).toList()) {
+                takeOvers.get(id - 1).complete();
+                if (othersRestart) {
+                    takeOvers.get(id - 1).close();
+                    Path served = Files.createDirectories(peers.get(id - 1).get().data());
+                    Files.write(served.resolve("journal.0"), new byte[0]);
+                    assertThat(site.standBy(id, site.takeOver(id))).succeedsWithin(SOON);
+                }
+            }
+
+            Future<ServerConfig> restarted = site.standBy(emptied, site.takeOver(emptied));
+
+            assertThat(restarted).succeedsWithin(SOON);
+            assertThat(restarted.get().found()).hasSize(emptied == 1 ? 2 : 3);
+            assertThat(new Staging(restarted.get()).hasPeerData()).isFalse();
+            assertThat(site.fence(emptied).stage()).isEqualTo(Stage.COMPLETE);
+        }
+    }
+
+    @Test
+    void aFencedPeerThatReachesNobodySaysHowToTellWhetherThePeersHaveServed() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            site.stopServers();
+            site.fence(3).write(Stage.FENCED);
+            Future<ServerConfig> _ = site.standBy(3, site.takeOver(3));
+
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(site.status(3))
+                            .contains("peers [1, 2] are unreachable", "ends with COMPLETE", "without --take-over"));
         }
     }
 
@@ -132,13 +232,12 @@ class ReadinessTest {
     }
 
     @Test
-    void aServerAtItsLimitOnConnectionsCanBeTakenOver() throws IOException {
+    void aServerThatDoesNotAnswerBlocksTheTakeOver() throws IOException {
         try (FakeSite site = new FakeSite(directory, 1)) {
             site.server(1).mode = FakeZooKeeper.FULL;
-            List<Future<ServerConfig>> peers = site.standBy();
-            site.awaitStatus(READY, "not checked: [quorum");
-            site.stopServers();
-            assertThat(peers.get(0)).succeedsWithin(SOON);
+            site.standBy();
+            site.awaitStatus("not ready: servers [1] run, but", "maxClientCnxns");
+            assertNobodyFencesAfterTheStop(site);
         }
     }
 
@@ -215,12 +314,13 @@ class ReadinessTest {
     }
 
     @Test
-    void statusNamesWhatCouldNotBeCheckedAndReportsNoRejection() throws IOException {
+    void aCheckThatCannotBeMadeBlocksTheTakeOverAndIsNamed() throws IOException {
         try (FakeSite site = new FakeSite(directory, 1)) {
             site.server(1).watches = -1;
             site.standBy();
-            site.awaitStatus(READY);
-            assertThat(site.status(1)).startsWith("on standby: " + READY).contains("not checked: [watches]");
+            site.awaitStatus("not ready: peers [1] cannot make every check", "not checked: [watches]");
+            assertThat(site.status(1)).startsWith("on standby: not ready");
+            assertNobodyFencesAfterTheStop(site);
         }
     }
 

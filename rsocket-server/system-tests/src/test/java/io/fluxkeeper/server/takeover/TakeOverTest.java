@@ -44,7 +44,7 @@ import reactor.core.publisher.Mono;
 
 /** Races between a take-over and ZooKeeper's server, which a socket and a few files stand in for. */
 class TakeOverTest {
-    private final List<Integer> ports = TestPorts.take(2);
+    private final List<Integer> ports = TestPorts.take(3);
     private final ConfigText text = new ConfigText();
     private TakeOver takeOver;
 
@@ -71,7 +71,8 @@ class TakeOverTest {
     }
 
     @AfterEach
-    void releasePorts() {
+    void releasePorts() throws IOException {
+        takeOver.close();
         TestPorts.giveBack(ports);
     }
 
@@ -219,7 +220,7 @@ class TakeOverTest {
     private ReportExchange exchangeOf(int id) {
         text.set(ConfigKey.ID, Integer.toString(id))
                 .set(ConfigKey.ENSEMBLE, "1=127.0.0.1:7501:7401,2=127.0.0.1:7502:7402");
-        return new ReportExchange(ServerConfig.of(text), ports);
+        return new ReportExchange(ServerConfig.of(text), ports.subList(0, 2), Phase.BUSY);
     }
 
     @Test
@@ -234,11 +235,24 @@ class TakeOverTest {
 
     @Test
     void theEmptyFirstPeerStillAbstainsAfterARestart() throws IOException {
+        takeOver = new TakeOver(directory.resolve("zoo.cfg"), ports);
         new ZooKeeperFence(directory).write(Stage.COMPLETE);
         text.set(ConfigKey.ENSEMBLE, "1=127.0.0.1:7501:7401,2=127.0.0.1:7502:7402,3=127.0.0.1:7503:7403");
         text.set(ConfigKey.ID, "1");
         Files.createFile(Files.createDirectories(standBy().data()).resolve("journal.1"));
         assertThat(standBy().found()).containsExactly(new PeerId(2), new PeerId(3));
+    }
+
+    @Test
+    void aPeerThatHasServedStartsAlthoughItsPortForReportsIsTaken() throws IOException {
+        takeOver = new TakeOver(directory.resolve("zoo.cfg"), ports);
+        new ZooKeeperFence(directory).write(Stage.COMPLETE);
+        text.set(ConfigKey.ENSEMBLE, "1=127.0.0.1:7501:7401,2=127.0.0.1:7502:7402,3=127.0.0.1:7503:7403");
+        text.set(ConfigKey.ID, "2");
+        Files.createFile(Files.createDirectories(directory.resolve("peer")).resolve("journal.1"));
+        try (ServerSocket _ = new ServerSocket(ports.get(1), 0, InetAddress.getByName("127.0.0.1"))) {
+            assertThat(standBy().found()).hasSize(3);
+        }
     }
 
     @Test

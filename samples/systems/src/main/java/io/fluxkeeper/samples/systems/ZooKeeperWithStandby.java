@@ -89,7 +89,7 @@ public final class ZooKeeperWithStandby implements AutoCloseable {
                 "syncLimit=5",
                 "minSessionTimeout=" + SESSION_TIMEOUT.toMillis(),
                 "admin.enableServer=false",
-                "4lw.commands.whitelist=dump",
+                "4lw.commands.whitelist=dump,mntr",
                 "clientPortAddress=127.0.0.1",
                 "clientPort=" + port(Port.CLIENT, id),
                 "dataDir=" + data));
