@@ -43,6 +43,14 @@
       <outputDirectory>systemd</outputDirectory>
     </file>
     <file>
+      <source>src/package/systemd/fluxkeeper-backup.service</source>
+      <outputDirectory>systemd</outputDirectory>
+    </file>
+    <file>
+      <source>src/package/systemd/fluxkeeper-backup.timer</source>
+      <outputDirectory>systemd</outputDirectory>
+    </file>
+    <file>
       <source>src/package/monitoring/dashboard.json</source>
       <outputDirectory>monitoring</outputDirectory>
     </file>

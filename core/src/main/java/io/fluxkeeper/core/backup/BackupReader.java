@@ -11,6 +11,7 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
@@ -88,6 +89,10 @@ public final class BackupReader {
         int computedCrc = (int) crc.getValue();
         if (in.readInt() != computedCrc || expectedChunks != chunks || meta.digest() != digest.value()) {
             throw new DamagedBackupException("the backup is damaged: its contents do not match its trailer");
+        }
+        if (in.read() >= 0) {
+            throw new DamagedBackupException("the backup has " + (1 + in.transferTo(OutputStream.nullOutputStream()))
+                    + " more bytes after its end, perhaps a later backup that was appended; split the file there");
         }
         return meta;
     }

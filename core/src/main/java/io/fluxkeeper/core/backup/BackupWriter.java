@@ -11,6 +11,9 @@ import java.util.zip.CRC32C;
  * {@code docs/internals/formats.md} describes the format.
  */
 public final class BackupWriter {
+    /** All backups of one ensemble in one format have the same header. */
+    public static final int HEADER_BYTES = 16;
+
     static final int MAGIC = 0x464b424b;
     static final int FORMAT = 1;
 
@@ -31,7 +34,7 @@ public final class BackupWriter {
      * @param ensembleId the ensemble being backed up
      */
     public byte[] header(long ensembleId) {
-        return addToCrc(new BinaryWriter(16).writeInt(MAGIC).writeInt(FORMAT).writeLong(ensembleId));
+        return addToCrc(new BinaryWriter(HEADER_BYTES).writeInt(MAGIC).writeInt(FORMAT).writeLong(ensembleId));
     }
 
     public byte[] chunk(StateChunk chunk) {

@@ -21,10 +21,10 @@ public abstract class Tool {
     /** @throws IOException with a one-line message for the user, if the command fails */
     public abstract void run(TerminalOutput out) throws IOException, InterruptedException;
 
-    /** Rejects {@link #STANDARD_STREAM} for an output that cannot be streamed, which would otherwise get that name. */
+    /** Rejects {@link #STANDARD_STREAM} for an output that cannot be streamed, and an empty path, as from an unset variable. */
     protected static void requireNamed(Path output) throws UsageException {
-        if (output.toString().equals(STANDARD_STREAM)) {
-            throw new UsageException("--out must be a path, because this command cannot write to standard output");
+        if (output.toString().equals(STANDARD_STREAM) || output.toString().isEmpty()) {
+            throw new UsageException("--out must be a path; this command cannot write to standard output");
         }
     }
 

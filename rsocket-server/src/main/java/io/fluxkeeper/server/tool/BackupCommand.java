@@ -20,9 +20,11 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,8 +47,14 @@ final class BackupCommand extends Tool {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
-            description = "The backup file, which must not exist yet. Use - for standard output.")
-    private Path file = Path.of("");
+            description = "The backup file, which must not exist yet. Use - for standard output. With --keep, a directory.")
+    private Path target = Path.of("");
+
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "Write a dated backup into the directory, and then delete all but this ensemble's latest N there.")
+    private @Nullable Integer keep;
 
     @Option(
             names = "--allow-stale",
@@ -71,10 +79,32 @@ final class BackupCommand extends Tool {
     /** Blocks until the backup is written, verified and durable. The file has a temporary name until then. */
     @Override
     public void run(TerminalOutput out) throws IOException, InterruptedException {
-        if (file.toString().equals(STANDARD_STREAM)) {
+        if (keep != null) {
+            rotate(keep, out);
+        } else if (target.toString().equals(STANDARD_STREAM)) {
             stream(out);
-            return;
+        } else if (Files.isDirectory(target)) {
+            throw new IOException(target.toAbsolutePath() + " is a directory; name a file, or pass --keep N");
+        } else {
+            write(target, out);
         }
+    }
+
+    private void rotate(int count, TerminalOutput out) throws IOException, InterruptedException {
+        if (count < 1) {
+            throw new UsageException("--keep must be at least 1");
+        } else if (allowStale) {
+            throw new UsageException("a stale backup must not replace others; with --allow-stale, omit --keep");
+        } else if (target.toString().isEmpty() || !Files.isDirectory(target)) {
+            throw new UsageException("--keep needs an existing directory; create '" + target + "', or name another");
+        }
+        DatedBackups backups = new DatedBackups(target);
+        Path file = backups.fileAt(Instant.now());
+        write(file, out);
+        backups.prune(file, count, out);
+    }
+
+    private void write(Path file, TerminalOutput out) throws IOException, InterruptedException {
         AtomicNewFile.requireAbsent(file);
         AtomicReference<StateMeta> meta = new AtomicReference<>();
         AtomicNewFile.write(file, unfinished -> {

@@ -61,6 +61,11 @@ public final class InspectCommand extends StoppedPeerTool {
 
     @Override
     void run(FileSystemPort files, PeerId peer, TerminalOutput out) throws IOException {
+        if (path != null && !path.startsWith("/")) {
+            throw new UsageException("--path must start with /");
+        } else if (last < 0) {
+            throw new UsageException("--last must not be negative");
+        }
         JournalRecovery journal = JournalRecovery.read(files, peer, false, false);
         out.println("peer " + peer + " of ensemble " + Long.toHexString(journal.ensembleId()) + ", "
                 + journal.membership());
@@ -68,7 +73,7 @@ public final class InspectCommand extends StoppedPeerTool {
         out.println("journal: " + (journal.entries().size() + journal.accepted().size()) + " transactions after "
                 + journal.base() + ", committed up to " + journal.committed());
         List<String> lines = lines(journal, outcomes(new MvStateStores(files, peer), journal, out));
-        lines.subList(Math.max(0, lines.size() - Math.max(0, last)), lines.size())
+        lines.subList(Math.max(0, lines.size() - last), lines.size())
                 .forEach(out::println);
     }
 

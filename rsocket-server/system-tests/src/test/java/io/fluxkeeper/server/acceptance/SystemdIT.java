@@ -7,8 +7,11 @@ import io.fluxkeeper.server.Main;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the unit with systemd's parser, and the peer's notifications with a socket that stands in for systemd. */
 @Tag("slow")
@@ -59,14 +62,20 @@ class SystemdIT extends Installation {
         peer.stop();
     }
 
-    @Test
-    void systemdAcceptsTheUnit() throws Exception {
-        Path installed = Files.writeString(
-                directory.resolve("fluxkeeper.service"), unit().replace("/opt/fluxkeeper", home.toString()));
+    @ParameterizedTest
+    @ValueSource(strings = {"fluxkeeper.service", "fluxkeeper-backup.service", "fluxkeeper-backup.timer"})
+    void systemdAcceptsTheUnit(String name) throws Exception {
+        try (Stream<Path> units = Files.list(home.resolve("systemd"))) {
+            for (Path unit : units.toList()) {
+                Files.writeString(
+                        directory.resolve(unit.getFileName()),
+                        Files.readString(unit).replace("/opt/fluxkeeper", home.toString()));
+            }
+        }
 
-        Result verified = run("systemd-analyze", "verify", installed);
+        Result verified = run("systemd-analyze", "verify", directory.resolve(name));
 
-        assertThat(verified.output()).doesNotContain("fluxkeeper.service");
+        assertThat(verified.output()).doesNotContain(name);
         assertThat(verified.code()).as(verified.output()).isZero();
     }
 
