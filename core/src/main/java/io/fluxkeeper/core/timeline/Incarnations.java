@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -38,6 +39,10 @@ final class Incarnations {
                     .findFirst()
                     .map(restored -> restored.fingerprint != delete.fingerprint)
                     .orElse(delete.differsNow);
+        }
+
+        boolean isReplacedUpTo(long lastZxid) {
+            return later.stream().anyMatch(other -> other.zxid <= lastZxid && other.fingerprint != delete.fingerprint);
         }
     }
 
@@ -98,15 +103,24 @@ final class Incarnations {
 
     /** Whether the earlier deletion removed a znode that differs from the one that its path has once a range is restored. Ends the input. */
     boolean differ(Span earlier, long firstZxid, long lastZxid) {
-        if (repeated == null) {
-            repeated = index();
-        }
-        return repeated.subMap(earlier.first().zxid(), Math.min(earlier.last().zxid() + 1, firstZxid)).values().stream()
+        return index().subMap(earlier.first().zxid(), Math.min(earlier.last().zxid() + 1, firstZxid)).values().stream()
                 .flatMap(Collection::stream)
                 .anyMatch(path -> path.differsAfterRestoring(firstZxid, lastZxid));
     }
 
+    /** The last transaction of a range that deleted a znode whose different successor the range deleted too. Ends the input. */
+    Optional<Long> lastReplaced(long firstZxid, long lastZxid) {
+        return index().subMap(firstZxid, true, lastZxid, false).descendingMap().values().stream()
+                .flatMap(Collection::stream)
+                .filter(path -> path.isReplacedUpTo(lastZxid))
+                .map(path -> path.delete.zxid)
+                .findFirst();
+    }
+
     private TreeMap<Long, List<Repeated>> index() {
+        if (repeated != null) {
+            return repeated;
+        }
         TreeMap<Long, List<Repeated>> index = new TreeMap<>();
         for (Group group : List.of(missing, existing)) {
             for (List<Delete> deletes : group.byPath.values()) {
@@ -117,6 +131,7 @@ final class Incarnations {
                 }
             }
         }
+        repeated = index;
         return index;
     }
 }

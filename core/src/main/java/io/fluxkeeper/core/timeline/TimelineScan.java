@@ -407,13 +407,15 @@ public final class TimelineScan implements UndoScan {
         List<Event> selected = Selection.of(matching, query.folded());
         for (Event event : selected) {
             Zxid earliest = activity.deletes ? Beginnings.earliest(event, all, incarnations, query.folded()) : null;
-            rows.add(rowOf(activity, event, truncation, earliest));
+            List<Zxid> otherStarts =
+                    activity.deletes && !query.folded() ? Beginnings.otherStarts(event, all, incarnations) : null;
+            rows.add(rowOf(activity, event, truncation, earliest, otherStarts));
         }
-        activity.folded().forEach(event -> rows.add(rowOf(activity, event, truncation, null)));
+        activity.folded().forEach(event -> rows.add(rowOf(activity, event, truncation, null, null)));
         return matching.size() - selected.size();
     }
 
-    private PastEvent rowOf(Activity activity, Event event, Truncation truncation, @Nullable Zxid earliest) {
+    private PastEvent rowOf(Activity activity, Event event, Truncation truncation, @Nullable Zxid earliest, @Nullable List<Zxid> otherStarts) {
         Span span = event.span();
         return new PastEvent(
                 activity.deletes,
@@ -429,6 +431,7 @@ public final class TimelineScan implements UndoScan {
                 span.path().length() > PATH_LENGTH_MAX ? null : new ZnodePath(span.path()),
                 span.writer().describe(seesClients),
                 span.writer().session(),
-                event.steady());
+                event.steady(),
+                otherStarts);
     }
 }

@@ -174,6 +174,33 @@ class TimelineTest {
         assertThat(deletions(Identity.SUPER).get(0).earliest() != null).isEqualTo(inDoubt);
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, true", "500, false"})
+    void aDeletionMayStartLaterIfItHasDeletedTwoValuesOfAPath(String again, boolean inDoubt) {
+        peer.put("/app/limit", "500");
+        peer.delete("/app/limit");
+        Zxid later = peer.store.zxid.next();
+        peer.put("/app/limit", again);
+        peer.delete("/app/limit");
+        peer.delete("/app");
+
+        assertThat(counts()).containsExactly(3);
+        assertThat(deletions(Identity.SUPER).get(0).otherStarts()).isEqualTo(inDoubt ? List.of(later) : null);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 10, true", "500, 10, false", "10, 11, false"})
+    void aDeletionMayStartWithARecentOneOfOtherValues(String again, int minutes, boolean inDoubt) {
+        peer.put("/app/limit", "500");
+        peer.delete("/app");
+        Zxid earlier = peer.store.zxid;
+        peer.store.timeMillis += minutes * UndoHarness.MINUTE - 1_000;
+        peer.put("/app/limit", again);
+        peer.delete("/app");
+
+        assertThat(deletions(Identity.SUPER).get(0).otherStarts()).isEqualTo(inDoubt ? List.of(earlier) : null);
+    }
+
     @Test
     void aShellLoopIsOneDeletion() {
         fill("/app/n", 10, "");

@@ -5,8 +5,10 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.ServerReply;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -45,24 +47,37 @@ public record Deletion(Zxid first, Zxid last, boolean truncated) {
                                 && event.first().equals(first)));
     }
 
-    /**
-     * Returns the deletion that a user means who names none: that of the root, or else the latest. Empty if there is none, or if another
-     * may just as well be meant, or if its beginning is in doubt.
-     */
+    /** Returns the deletion that a user means who names none. Empty if there is none, or if it or its start is in doubt. */
     public static Optional<PastEvent> obvious(List<PastEvent> timeline) {
+        List<PastEvent> candidates = candidates(timeline);
+        return candidates.stream()
+                .findFirst()
+                .filter(only -> candidates.size() == 1 && otherStarts(only).isEmpty());
+    }
+
+    /** Returns the deletion of the root, or else the latest, and the others that may just as well be meant, newest first. */
+    public static List<PastEvent> candidates(List<PastEvent> timeline) {
         List<PastEvent> deletions =
                 timeline.stream().filter(PastEvent::deletion).toList();
         Optional<PastEvent> root = deletions.stream().filter(PastEvent::root).findFirst();
-        return root.filter(event -> event.missing() > 0)
-                .or(() -> deletions.stream().findFirst())
-                .filter(chosen ->
-                        chosen.earliest() == null && deletions.stream().noneMatch(other -> rivals(other, chosen)));
+        return root.filter(event -> event.missing() > 0).or(() -> deletions.stream().findFirst()).stream()
+                .flatMap(chosen -> deletions.stream().filter(other -> other.equals(chosen) || rivals(other, chosen)))
+                .toList();
+    }
+
+    /** Returns the other transactions with which the accident may have begun, latest first. */
+    public static List<Zxid> otherStarts(PastEvent event) {
+        return Stream.concat(
+                        Stream.ofNullable(event.earliest()),
+                        Stream.ofNullable(event.otherStarts()).flatMap(List::stream))
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .toList();
     }
 
     /** A rival is later or nearby. Below the root it may also be larger, since the latest deletion may be a routine. */
     private static boolean rivals(PastEvent other, PastEvent chosen) {
-        return !other.equals(chosen)
-                && other.missing() > 0
+        return other.missing() > 0
                 && (chosen.timeMillis() - other.endMillis() <= PastEvent.NEARBY_MILLIS
                         || !chosen.root() && other.missing() > chosen.count());
     }

@@ -104,7 +104,7 @@ class UndoBesideProgramsTest {
     }
 
     private static String earliestStart(String choices) {
-        return choices.substring(choices.lastIndexOf("--deletion")).strip();
+        return firstChoice(choices.substring(choices.indexOf("all deletes since")));
     }
 
     @Test
@@ -157,7 +157,7 @@ class UndoBesideProgramsTest {
 
         String choices = run(1, "revert " + top + " --undelete --yes");
         run(1, "get " + top);
-        run(0, "revert " + top + " --yes " + (drain ? firstChoice(choices) : "--undelete " + earliestStart(choices)));
+        run(0, "revert " + top + " --yes " + (drain ? firstChoice(choices) : earliestStart(choices)));
 
         assertThat(peer.children(top + "/jobs")).hasSize(drain ? 10 : 30);
     }
@@ -173,7 +173,7 @@ class UndoBesideProgramsTest {
         client.raw().delete("/paused").block(SOON);
 
         String choice = run(1, "revert /paused --undelete --yes");
-        run(0, "revert /paused --undelete --yes " + earliestStart(choice));
+        run(0, "revert /paused --yes " + earliestStart(choice));
 
         assertThat(peer.children("/paused")).hasSize(10);
     }

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.protocol;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param by the client, as text for people: a user, another identity, an address or a session; null if it is not recorded or hidden
  * @param session the session, if it is recorded and there was only one
  * @param steady whether this is activity that goes on all the time, such as finished jobs or offsets
+ * @param otherStarts other first transactions with which undeleting gives a path a different znode, latest first; null if there are
+ *     none, or if the timeline is folded
  */
 public record PastEvent(
         boolean deletion,
@@ -35,7 +38,8 @@ public record PastEvent(
         @Nullable ZnodePath path,
         @Nullable String by,
         @Nullable SessionId session,
-        boolean steady) {
+        boolean steady,
+        @Nullable List<Zxid> otherStarts) {
     /** Deletions that are at most this far apart may be parts of one accident. */
     public static final long NEARBY_MILLIS = 600_000;
 
@@ -64,7 +68,8 @@ public record PastEvent(
                 null,
                 null,
                 null,
-                false);
+                false,
+                null);
     }
 
     public PastEvent withPath(ZnodePath other) {
@@ -82,7 +87,8 @@ public record PastEvent(
                 other,
                 by,
                 session,
-                steady);
+                steady,
+                otherStarts);
     }
 
     /** The point just before the event. */

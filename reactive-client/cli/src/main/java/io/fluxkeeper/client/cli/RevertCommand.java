@@ -24,7 +24,6 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -98,7 +97,7 @@ final class RevertCommand extends ServiceCommand {
             names = "--deletion",
             order = 2,
             paramLabel = "ZXID-ZXID",
-            description = "The deletion to undelete, from 'history --timeline'. Default: the latest.")
+            description = "The deletion to undelete, from 'history --timeline'. Default: the latest; in doubt, the command asks.")
     private @Nullable String range;
 
     @Option(
@@ -175,7 +174,7 @@ final class RevertCommand extends ServiceCommand {
         Prompt prompt = environment().root().prompt();
         boolean mayWrite = answer.yes || answer.code != null || prompt != null && !answer.dryRun;
         FluxkeeperClient client = mayWrite ? service.forWrites() : service.forReads();
-        if (undelete && deletion == null && !chooseDeletion(service, client)) {
+        if (undelete && deletion == null && !chooseDeletion(service, client, answer.yes ? null : prompt)) {
             return Cli.REFUSED;
         }
         Revert revert;
@@ -226,8 +225,8 @@ final class RevertCommand extends ServiceCommand {
                 () -> "planning: " + read + " znodes so far");
     }
 
-    /** Picks the deletion from the timeline. Returns false if the user must pick it. */
-    private boolean chooseDeletion(BlockingClient service, FluxkeeperClient client) throws InterruptedException {
+    /** Picks the deletion from the timeline. Returns false if it is in doubt, and the user has not picked one. */
+    private boolean chooseDeletion(BlockingClient service, FluxkeeperClient client, @Nullable Prompt prompt) throws InterruptedException {
         Console console = environment().console();
         List<PastEvent> all =
                 ProgressReport.await(service, console, client.timeline(path.value()), () -> "reading the timeline")
@@ -243,48 +242,23 @@ final class RevertCommand extends ServiceCommand {
                             + " in its past; 'history --reach' shows how far back that reaches"));
         }
         PastEvent chosen = Deletion.obvious(all).orElse(null);
-        if (chosen == null) {
-            console.printError(
-                    "nothing was reverted, because more than one deletion in " + path + " may be meant; pick one:");
-            PastEvent latest = all.get(0);
-            printCommand(
-                    "to undo the latest (" + Timeline.time(latest) + ", " + Timeline.describe(latest) + ")",
-                    undeleteCommand(Deletion.of(latest)));
-            Timeline.lines(all).forEach(console::printError);
-            console.printError("a range also brings back what other clients deleted in " + path + " during it");
-            all.stream()
-                    .filter(event -> event.earliest() != null)
-                    .findFirst()
-                    .ifPresent(event -> console.printError("the deletion " + Deletion.of(event)
-                            + " may have begun earlier; to undelete it from there, add --deletion "
-                            + new Deletion(Objects.requireNonNull(event.earliest()), event.last(), false)));
-            return false;
+        if (chosen != null) {
+            deletion = Deletion.of(chosen);
+            console.printError("undeleting " + Timeline.time(chosen) + ", " + Timeline.describe(chosen));
+            return true;
         }
-        deletion = Deletion.of(chosen);
-        console.printError("undeleting " + Timeline.time(chosen) + ", " + Timeline.describe(chosen));
-        noteEarlierZnodes(all, chosen);
-        return true;
-    }
-
-    /** The records cannot tell an old deployment from a setting that a default has replaced, so the user learns of both. */
-    private void noteEarlierZnodes(List<PastEvent> deletions, PastEvent chosen) {
-        deletions.stream()
-                .filter(other -> !other.steady()
-                        && chosen.first().isAfter(other.first())
-                        && chosen.timeMillis() - other.endMillis() <= PastEvent.NEARBY_MILLIS
-                        && sharePaths(other, chosen))
-                .min(Comparator.comparing(PastEvent::first))
-                .ifPresent(first -> environment()
-                        .console()
-                        .printError("WARNING: znodes at these paths were also deleted at " + Timeline.time(first)
-                                + ", and created again; to restore the earlier ones instead, add --deletion "
-                                + new Deletion(first.first(), chosen.last(), false)));
-    }
-
-    private boolean sharePaths(PastEvent first, PastEvent second) {
-        ZnodePath one = Objects.requireNonNullElse(first.path(), path);
-        ZnodePath other = Objects.requireNonNullElse(second.path(), path);
-        return one.contains(other) || other.contains(one);
+        console.printError("more than one deletion in " + path + " may be meant:");
+        List<Deletion> ranges = new ArrayList<>();
+        DeletionChoices.of(all).forEach((choice, purpose) -> {
+            ranges.add(choice);
+            printCommand(ranges.size() + ". " + purpose, undeleteCommand(choice));
+        });
+        console.printError("a range also brings back what other clients deleted in " + path + " during it");
+        deletion = prompt == null ? null : DeletionChoices.ask(prompt, ranges);
+        if (deletion == null) {
+            console.printError("nothing was reverted; run one of these commands, or see 'history --timeline'");
+        }
+        return deletion != null;
     }
 
     private String undeleteCommand(Deletion picked) {

@@ -14,10 +14,6 @@ import java.util.Objects;
 final class Timeline {
     private Timeline() {}
 
-    static List<String> lines(List<PastEvent> events) {
-        return lines(events, false);
-    }
-
     /** @param folded whether a steady row may span many runs, which nobody means to undo together */
     static List<String> lines(List<PastEvent> events, boolean folded) {
         List<List<String>> rows =

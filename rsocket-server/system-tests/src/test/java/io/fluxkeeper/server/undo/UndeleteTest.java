@@ -36,6 +36,8 @@ import reactor.core.publisher.Mono;
 @Tag("slow")
 class UndeleteTest {
     private static final String ANNA = "--auth=anna:secret ";
+    private static final String FIRST = ": 1. to undo";
+    private static final String EARLIER = "all deletes since";
 
     @TempDir
     private static Path data;
@@ -101,7 +103,12 @@ class UndeleteTest {
         }
         client.raw().sync().block(SOON);
 
-        run(0, "revert /raced --undelete --yes");
+        // The program may have lost the race, which leaves no doubt.
+        CommandLines.Run undelete = cli.run(ANNA.strip(), "revert", "/raced", "--undelete", "--yes");
+        if (undelete.code() != 0) {
+            run(1, "get /raced");
+            run(0, choice(undelete.err(), undelete.err().contains(EARLIER) ? EARLIER : FIRST));
+        }
 
         assertThat(peer.children("/raced").size()).isEqualTo(8_002);
         for (String path : List.of("/raced/limit", "/raced/zz/limit")) {
@@ -219,13 +226,29 @@ class UndeleteTest {
         return run(0, "get --raw " + path).strip();
     }
 
-    /** Applies the earlier start that the output offers. */
-    private static void undeleteFromEarlierStart(String top, String output) {
-        String line = output.lines()
-                .filter(each -> each.contains("add --deletion"))
-                .findFirst()
-                .orElseThrow();
-        run(0, "revert " + top + " --undelete --yes --overwrite " + line.substring(line.indexOf("--deletion")));
+    /** Returns the arguments of the last command that is offered for this purpose. */
+    private static String choice(String output, String purpose) {
+        String line = output.lines().filter(each -> each.contains(purpose)).toList().getLast();
+        return line.substring(line.indexOf("revert /")) + " --yes";
+    }
+
+    @ParameterizedTest
+    @CsvSource({FIRST + ", 500", "only the end, 10"})
+    void aPathThatOneDeletionHasDeletedWithTwoValuesNeedsAChoice(String purpose, String value) {
+        String top = "/twice-" + value;
+        put(top + "/limit", "500");
+        client.raw()
+                .delete(top + "/limit")
+                .then(client.at(top + "/limit").put("10"))
+                .then(client.raw().delete(top + "/limit"))
+                .then(client.raw().delete(top))
+                .block(SOON);
+
+        String choices = run(1, "revert " + top + " --undelete --yes");
+        run(1, "get " + top);
+        run(0, choice(choices, purpose));
+
+        assertThat(get(top + "/limit")).isEqualTo(value);
     }
 
     @ParameterizedTest
@@ -241,11 +264,8 @@ class UndeleteTest {
         client.raw().deleteSubtree(top).blockLast(SOON);
 
         String choices = run(1, "revert " + top + " --undelete --yes");
-        assertThat(choices.lines().filter(line -> line.contains("--deletion")).findFirst())
-                .get()
-                .asString()
-                .contains("the latest", "3 znodes deleted", "revert " + top + " --undelete --deletion");
-        undeleteFromEarlierStart(top, choices);
+        assertThat(choices).containsSubsequence(FIRST, "3 znodes deleted", EARLIER);
+        run(0, choice(choices, EARLIER));
 
         assertThat(get(top + "/a")).isEqualTo("500");
         assertThat(run(0, "getacl " + top + "/a").contains("anyone:cdrwa")).isEqualTo(!acl);
@@ -260,7 +280,7 @@ class UndeleteTest {
         "/service/pid, /service/pid, /service, /service",
         "/site/config/limit, /site/config, /site, /site"
     })
-    void aPathThatWasDeletedBeforeGetsItsLatestZnodeAndANote(String path, String routine, String accident, String top) {
+    void aPathThatWasDeletedBeforeNeedsAChoice(String path, String routine, String accident, String top) {
         for (String value : List.of("1", "2")) {
             put(path, value);
             run(0, "delete -r " + routine);
@@ -268,35 +288,37 @@ class UndeleteTest {
         put(path, "3");
         run(0, "delete -r " + accident);
 
-        String output = run(0, "revert " + top + " --undelete --yes");
+        String choices = run(1, "revert " + top + " --undelete --yes");
+        run(1, "get " + path);
+        run(0, choice(choices, FIRST));
         assertThat(get(path)).isEqualTo("3");
 
-        undeleteFromEarlierStart(top, output);
+        run(0, choice(choices, EARLIER) + " --overwrite");
         assertThat(get(path)).isEqualTo("1");
     }
 
     @ParameterizedTest
     @CsvSource({"/marker, /marker", "/markers/busy, /markers"})
-    void aMarkerThatOneSessionKeepsCreatingAndDeletingGetsItsLatestValue(String path, String top) {
+    void aMarkerThatOneSessionKeepsCreatingAndDeletingIsOfferedWithItsLatestValue(String path, String top) {
         for (int round = 0; round < 20; round++) {
             put(path, "round " + round);
             client.raw().delete(path).block(SOON);
         }
 
-        run(0, "revert " + top + " --undelete --yes");
+        run(0, choice(run(1, "revert " + top + " --undelete --yes"), FIRST));
 
         assertThat(get(path)).isEqualTo("round 19");
     }
 
     @Test
-    void aRedeployedDirectoryGetsItsLatestZnodesAlthoughItExistsAgain() {
+    void aRedeployedDirectoryIsOfferedWithItsLatestZnodesAlthoughItExistsAgain() {
         for (String value : List.of("1", "2")) {
             put("/redeployed/config/limit", value);
             client.raw().deleteSubtree("/redeployed/config").blockLast(SOON);
         }
         client.raw().create("/redeployed/config", null).block(SOON);
 
-        run(0, "revert /redeployed --undelete --yes");
+        run(0, choice(run(1, "revert /redeployed --undelete --yes"), FIRST));
 
         assertThat(get("/redeployed/config/limit")).isEqualTo("2");
     }
