@@ -164,7 +164,7 @@ class ServerToolsTest {
             extract IN/twice /                         | 1 | after its end
             extract IN/backup /mistyped                | 1 | nothing to extract
             export-zookeeper IN/twice --out OUT        | 1 | after its end
-            export-zookeeper IN/empty --out  --dry-run | 2 | --out must be a path
+            export-zookeeper IN/backup --out  --dry-run| 2 | --out must be a path
             import-zookeeper OUT --out OUT/backup      | 1 | no intact ZooKeeper snapshot
             import-zookeeper IN/empty                  | 1 | dataDir
             secret --retire IN/empty                   | 1 | empty

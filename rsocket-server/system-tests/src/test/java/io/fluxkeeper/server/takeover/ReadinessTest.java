@@ -125,7 +125,7 @@ class ReadinessTest {
             } else {
                 site.server(2).version = "custom";
             }
-            site.awaitStatus(fails ? "not ready: peers [1] cannot hold" : "not checked: [version]");
+            site.awaitStatus(fails ? "not ready: peers [1] cannot hold" : "not checked: [peers, version]");
             assertThat(site.status(1)).contains("not ready").doesNotContain("still starts");
 
             site.stopServers();
@@ -155,7 +155,7 @@ class ReadinessTest {
         try (FakeSite site = new FakeSite(directory, 1)) {
             site.server(1).version = "custom";
             Future<ServerConfig> peer = site.standBy().getFirst();
-            site.awaitStatus("not ready", "not checked: [version]");
+            site.awaitStatus("not ready", "not checked: [peers, version]");
             site.server(1).version = "3.9.7";
             site.awaitStatus(READY);
             site.stopServers();
@@ -318,7 +318,7 @@ class ReadinessTest {
         try (FakeSite site = new FakeSite(directory, 1)) {
             site.server(1).watches = -1;
             site.standBy();
-            site.awaitStatus("not ready: peers [1] cannot make every check", "not checked: [watches]");
+            site.awaitStatus("not ready: peers [1] cannot make every check", "not checked: [peers, watches]");
             assertThat(site.status(1)).startsWith("on standby: not ready");
             assertNobodyFencesAfterTheStop(site);
         }

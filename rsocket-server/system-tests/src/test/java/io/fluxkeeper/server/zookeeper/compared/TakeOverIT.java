@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
+import io.fluxkeeper.server.migration.ZooKeeperFence;
 import io.fluxkeeper.server.tls.Certificates;
 import io.fluxkeeper.server.zookeeper.compared.TakeOverSite.Port;
 import java.nio.file.Files;
@@ -54,6 +55,8 @@ class TakeOverIT {
                 assertThat(status(site, "--secret", secret)).contains("LEADING");
 
                 site.emptyPeer(200);
+                // As if the peer had died while it received the snapshot.
+                new ZooKeeperFence(site.file(200, "logs")).write(ZooKeeperFence.Stage.FENCED);
                 assertFenced(site, 200);
                 site.startPeer(200);
                 TakeOverSite.awaitConnected(negative);
