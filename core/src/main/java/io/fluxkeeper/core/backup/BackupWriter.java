@@ -34,7 +34,8 @@ public final class BackupWriter {
      * @param ensembleId the ensemble being backed up
      */
     public byte[] header(long ensembleId) {
-        return addToCrc(new BinaryWriter(HEADER_BYTES).writeInt(MAGIC).writeInt(FORMAT).writeLong(ensembleId));
+        return addToCrc(
+                new BinaryWriter(HEADER_BYTES).writeInt(MAGIC).writeInt(FORMAT).writeLong(ensembleId));
     }
 
     public byte[] chunk(StateChunk chunk) {

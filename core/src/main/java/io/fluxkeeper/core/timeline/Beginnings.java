@@ -30,7 +30,8 @@ final class Beginnings {
                         && own.sharesPathsWith(span)
                         && incarnations.differ(span, first, last))
                 .map(span -> span.first().zxid());
-        List<Zxid> starts = Stream.concat(incarnations.lastReplaced(first, last).map(zxid -> zxid + 1).stream(), earlier)
+        List<Zxid> starts = Stream.concat(
+                        incarnations.lastReplaced(first, last).map(zxid -> zxid + 1).stream(), earlier)
                 .limit(OTHER_STARTS_MAX)
                 .map(Zxid::new)
                 .toList();

@@ -415,7 +415,12 @@ public final class TimelineScan implements UndoScan {
         return matching.size() - selected.size();
     }
 
-    private PastEvent rowOf(Activity activity, Event event, Truncation truncation, @Nullable Zxid earliest, @Nullable List<Zxid> otherStarts) {
+    private PastEvent rowOf(
+            Activity activity,
+            Event event,
+            Truncation truncation,
+            @Nullable Zxid earliest,
+            @Nullable List<Zxid> otherStarts) {
         Span span = event.span();
         return new PastEvent(
                 activity.deletes,

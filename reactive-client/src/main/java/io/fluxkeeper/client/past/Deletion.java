@@ -60,7 +60,10 @@ public record Deletion(Zxid first, Zxid last, boolean truncated) {
         List<PastEvent> deletions =
                 timeline.stream().filter(PastEvent::deletion).toList();
         Optional<PastEvent> root = deletions.stream().filter(PastEvent::root).findFirst();
-        return root.filter(event -> event.missing() > 0).or(() -> deletions.stream().findFirst()).stream()
+        return root
+                .filter(event -> event.missing() > 0)
+                .or(() -> deletions.stream().findFirst())
+                .stream()
                 .flatMap(chosen -> deletions.stream().filter(other -> other.equals(chosen) || rivals(other, chosen)))
                 .toList();
     }

@@ -105,7 +105,8 @@ final class ZooKeeperProbe implements AutoCloseable {
         }
         nextWatchesNanos = System.nanoTime() + WATCHES_INTERVAL.toNanos();
         try {
-            // wchs leaves out the watches on children. A stopping server gives no count, which must not call the take-over off.
+            // wchs leaves out the watches on children. A stopping server gives no count, which must not call the
+            // take-over off.
             return find(WATCHES, ask("mntr")).map(Long::valueOf).orElse(state.watches());
         } catch (IOException | IllegalArgumentException silent) {
             return state.watches();

@@ -47,13 +47,15 @@ final class BackupCommand extends Tool {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
-            description = "The backup file, which must not exist yet. Use - for standard output. With --keep, a directory.")
+            description =
+                    "The backup file, which must not exist yet. Use - for standard output. With --keep, a directory.")
     private Path target = Path.of("");
 
     @Option(
             names = "--keep",
             paramLabel = "N",
-            description = "Write a dated backup into the directory, and then delete all but this ensemble's latest N there.")
+            description =
+                    "Write a dated backup into the directory, and then delete all but this ensemble's latest N there.")
     private @Nullable Integer keep;
 
     @Option(

@@ -73,8 +73,7 @@ public final class InspectCommand extends StoppedPeerTool {
         out.println("journal: " + (journal.entries().size() + journal.accepted().size()) + " transactions after "
                 + journal.base() + ", committed up to " + journal.committed());
         List<String> lines = lines(journal, outcomes(new MvStateStores(files, peer), journal, out));
-        lines.subList(Math.max(0, lines.size() - last), lines.size())
-                .forEach(out::println);
+        lines.subList(Math.max(0, lines.size() - last), lines.size()).forEach(out::println);
     }
 
     /**

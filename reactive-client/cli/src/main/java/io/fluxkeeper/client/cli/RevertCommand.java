@@ -97,7 +97,8 @@ final class RevertCommand extends ServiceCommand {
             names = "--deletion",
             order = 2,
             paramLabel = "ZXID-ZXID",
-            description = "The deletion to undelete, from 'history --timeline'. Default: the latest; in doubt, the command asks.")
+            description =
+                    "The deletion to undelete, from 'history --timeline'. Default: the latest; in doubt, the command asks.")
     private @Nullable String range;
 
     @Option(
@@ -226,7 +227,8 @@ final class RevertCommand extends ServiceCommand {
     }
 
     /** Picks the deletion from the timeline. Returns false if it is in doubt, and the user has not picked one. */
-    private boolean chooseDeletion(BlockingClient service, FluxkeeperClient client, @Nullable Prompt prompt) throws InterruptedException {
+    private boolean chooseDeletion(BlockingClient service, FluxkeeperClient client, @Nullable Prompt prompt)
+            throws InterruptedException {
         Console console = environment().console();
         List<PastEvent> all =
                 ProgressReport.await(service, console, client.timeline(path.value()), () -> "reading the timeline")

@@ -182,7 +182,8 @@ class ReadinessTest {
                 takeOvers.get(id - 1).complete();
                 if (othersRestart) {
                     takeOvers.get(id - 1).close();
-                    Path served = Files.createDirectories(peers.get(id - 1).get().data());
+                    Path served =
+                            Files.createDirectories(peers.get(id - 1).get().data());
                     Files.write(served.resolve("journal.0"), new byte[0]);
                     assertThat(site.standBy(id, site.takeOver(id))).succeedsWithin(SOON);
                 }

@@ -228,7 +228,8 @@ class UndeleteTest {
 
     /** Returns the arguments of the last command that is offered for this purpose. */
     private static String choice(String output, String purpose) {
-        String line = output.lines().filter(each -> each.contains(purpose)).toList().getLast();
+        String line =
+                output.lines().filter(each -> each.contains(purpose)).toList().getLast();
         return line.substring(line.indexOf("revert /")) + " --yes";
     }
 
