@@ -15,7 +15,9 @@ export const isEdited = () => edited;
 
 export function start(reload) {
   $("acl").addEventListener("input", () => setEdited(true));
-  $("acl").addEventListener("submit", reporting("acl-error", () => save().then(reload)));
+  $("acl").addEventListener("submit", reporting("acl-error", () => save().finally(() => {
+    reload(); // the change stream does not report ACLs
+  })));
   $("acl-undo").addEventListener("click", () => {
     discard();
     reload();

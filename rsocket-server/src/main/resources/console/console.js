@@ -31,7 +31,15 @@ let isStreaming = false;
 
 const hasUnsavedWork = () => znode.hasUnsavedEdits() || create.hasDraft() || users.holdsNewToken();
 
+addEventListener("click", event => event.detail > 1 && ignore(event), { capture: true });
+addEventListener("keydown", event => event.repeat && event.key === "Enter" && !event.target.closest("textarea") && ignore(event), { capture: true });
 signIn().then(start);
+
+/** The second half of a double click, or a held Enter, would act on a control that the user has not seen yet. */
+function ignore(event) {
+  event.preventDefault();
+  event.stopPropagation();
+}
 
 function start(token) {
   $("sidebar").hidden = document.querySelector("main").hidden = false;

@@ -34,8 +34,7 @@ async function create() {
   const name = $("child").value;
   const { text } = editor;
   const path = childOf(parent, name);
-  $("create-child").disabled = true;
-  await change("POST", "znode", { path }, text).finally(() => ($("create-child").disabled = false));
+  await change("POST", "znode", { path }, text);
   if ($("child").value === name && editor.text === text) {
     discard();
     openZnode(path);

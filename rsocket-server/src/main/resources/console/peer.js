@@ -4,6 +4,7 @@ export const UNREACHABLE = 0;
 export const UNAUTHORIZED = 401;
 export const NOT_FOUND = 404;
 export const CONFLICT = 409;
+export const GONE = 410;
 export const CHOICE_REQUIRED = 428;
 
 /** The request timeout. It is longer than the peer's own timeouts, so that the peer's error arrives first. */

@@ -4,13 +4,12 @@ import { confirmDialog } from "./dialog.js";
 import { change, get, ifUnchanged } from "./peer.js";
 import { $, escapeInvisible } from "./text.js";
 import * as undo from "./undo.js";
-import { counted, number, pointBefore } from "./units.js";
+import { counted, number } from "./units.js";
 
 /** Resolves to whether the znode was deleted. */
 export async function remove(znode) {
   const batches = []; // the peer's reply to each delete request
   let undoable = false;
-  $("remove").disabled = true;
   try {
     const forecast = znode.type !== "ephemeral" && await get("past", { path: znode.path, forecast: 1 }).catch(() => false);
     undoable = forecast && !forecast.obstacle;
@@ -30,7 +29,6 @@ export async function remove(znode) {
     }
     return true;
   } finally {
-    $("remove").disabled = false;
     $("progress").textContent = "";
     if (undoable && batches.length > 0) {
       offerUndo(znode.path, batches);
@@ -42,7 +40,7 @@ export async function remove(znode) {
 function offerUndo(path, batches) {
   const total = batches.reduce((sum, { deleted = 1 }) => sum + deleted, 0);
   const message = `Deleted ${batches.at(-1).more ? "a part of " : ""}${path} (${counted(total, "znode")}).`;
-  undo.offer(message, path, pointBefore(batches[0].zxid), batches.at(-1).zxid, `${batches[0].zxid}-${batches.at(-1).zxid}`);
+  undo.offer(message, "Undo", () => undo.undelete(path, batches[0].zxid, batches.at(-1).zxid, total));
 }
 
 async function descendants(path) {

@@ -3,7 +3,7 @@
 
 import { confirmDialog } from "./dialog.js";
 import * as pasttree from "./pasttree.js";
-import { get, NOT_FOUND } from "./peer.js";
+import { get, GONE, NOT_FOUND } from "./peer.js";
 import { previewSelection, withBlocked, written } from "./plan.js";
 import { absolute, current, open, openPast, parentOf, pastLocationOf } from "./route.js";
 import { Selection } from "./selection.js";
@@ -37,7 +37,7 @@ export function start(showResult) {
     preview();
   }));
   $("preview-again").addEventListener("click", preview);
-  $("revert").addEventListener("click", revert);
+  $("revert").addEventListener("click", reporting("revert-error", revert));
   $("restore-parent").addEventListener("click", reporting("revert-error", () => openBeforeDeletion(parentOf(subject.path))));
 }
 
@@ -163,7 +163,6 @@ async function revert() {
   const isStillShown = () => subject === reverted && current().view === "past" && !$("review").hidden;
   if (isStillShown()) {
     $("review").inert = true;
-    $("revert-error").textContent = "";
     $("plan").replaceChildren(createElement("span", "Reverting …", { class: "loading" }));
   }
   // An age would name a later point by now, so the preview's point is sent.
@@ -177,7 +176,7 @@ async function revert() {
   const headline = outcome.failure ? `The revert of ${path} stopped before it was complete`
     : `${outcome.leftOutCount > 0 ? "Partly " + verb.toLowerCase() : verb}${isDeletion ? "d" : "ed"} ${title}`;
   if (!isStillShown()) {
-    undo.offerReview(outcome.failure ?? headline + ".", outcome.before ? path : undefined, undoRevert);
+    undo.offer(outcome.failure ?? headline + ".", outcome.before && "Undo …", undoRevert);
   } else if (outcome.failure && !outcome.before) {
     $("revert-error").textContent = escapeInvisible(outcome.failure);
     await plan();
@@ -196,11 +195,11 @@ async function revert() {
 
 /**
  * Opens the review that restores a deleted subtree. The peer finds all transactions of the delete, because the
- * transaction that deleted the znode itself, `zxid`, may be only the last of many. If its start is in doubt, the
- * timeline opens, for the user to pick.
+ * transaction that deleted the znode itself, `zxid`, may be only the last of many. If its start is in doubt or
+ * not kept, the timeline opens, for the user to pick, unless the ensemble keeps no past at all.
  */
 export async function openBeforeDeletion(path, zxid) {
   const { deletion } = await undo.inTurn(() => get("deletion", zxid ? { path, zxid } : { path }))
-    .catch(error => (error.details?.extended ? {} : Promise.reject(error)));
+    .catch(error => (error.details?.extended ? {} : error.status === GONE ? get("past", { path }) : Promise.reject(error)));
   openPast(path, deletion);
 }

@@ -2,10 +2,13 @@
 
 import { get } from "./peer.js";
 import { linkTo, openZnode } from "./route.js";
-import { $, createElement, reporting } from "./text.js";
+import { $, createElement, escapeInvisible } from "./text.js";
 
 export function start() {
-  $("search").addEventListener("submit", reporting("search-summary", find));
+  $("search").addEventListener("submit", event => {
+    event.preventDefault();
+    find().catch(error => show([], escapeInvisible(error.message))); // a new search must not wait for the previous one
+  });
   $("search-text").addEventListener("input", () => $("search-text").value === "" && show([], ""));
 }
 

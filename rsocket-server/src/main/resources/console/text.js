@@ -110,16 +110,30 @@ export function update(parent, children) {
 /** Puts a typed path in quotes, so that a stray space shows. */
 export const quoted = path => `"${path}"`;
 
-/** Returns an event listener that runs the action, and shows any error message in the element with the given id. */
-export const reporting = (id, action) => async event => {
-  event?.preventDefault();
-  $(id).textContent = "";
-  try {
-    await action();
-  } catch (error) {
-    $(id).textContent = escapeInvisible(error.message);
-  }
-};
+/**
+ * Returns an event listener that runs the action unless it is still running, and shows any error message in the element
+ * with the given id.
+ */
+export function reporting(id, action) {
+  let isRunning = false;
+  return async event => {
+    event.preventDefault();
+    if (isRunning) {
+      return;
+    }
+    // The buttons of a row have no id, and are not marked as busy because update() would then replace them.
+    const control = event.submitter ?? $(event.currentTarget.id) ?? {};
+    isRunning = control.ariaBusy = true;
+    $(id).textContent = "";
+    try {
+      await action();
+    } catch (error) {
+      $(id).textContent = escapeInvisible(error.message);
+    } finally {
+      isRunning = control.ariaBusy = false;
+    }
+  };
+}
 
 /** Sends a form's fields, and then clears the form unless the user has typed more in the meantime. */
 export async function submitAndClear(form, send) {

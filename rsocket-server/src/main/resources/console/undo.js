@@ -1,6 +1,6 @@
 // The bar that reports the last change and offers to undo it, and the requests that plan and apply a revert.
 
-import { change, CONFLICT, get, UNREACHABLE } from "./peer.js";
+import { change, CONFLICT, get, GONE, UNREACHABLE } from "./peer.js";
 import { openPast } from "./route.js";
 import { $, escapeInvisible, reporting } from "./text.js";
 import { pointBefore } from "./units.js";
@@ -11,11 +11,11 @@ const REVERT_TIMEOUT_MILLIS = 640_000;
 /** More than a plan of the admin port can hold, so that a preview lists every znode. */
 const STEPS_MAX = 100_000;
 
-let offered = null; // the path that the bar refers to, the point before the change, and the change's last zxid
+let offered = null; // the action of the bar's button
 let queue = Promise.resolve();
 
 export function start() {
-  $("undo-change").addEventListener("click", reporting("undo-error", undo));
+  $("undo-change").addEventListener("click", reporting("undo-error", () => offered()));
   $("dismiss").addEventListener("click", dismiss);
 }
 
@@ -49,23 +49,15 @@ function explain({ status, message }, { path, partial }) {
   return status === CONFLICT && !partial ? `${message}. Tick Partial to revert beside running writers.` : message;
 }
 
-/**
- * Shows the bar. `before` is the point before the change, and `last` is the change's last zxid, or null if that is unknown.
- * Without a path, the bar has only the message. `deletion` is the range of zxids if the change was a delete.
- */
-export function offer(message, path, before, last, deletion) {
-  offered = { path, before, last, deletion };
+/** Shows the bar. If there is a `label`, the bar also has a button that runs the action. */
+export function offer(message, label, action) {
+  offered = action;
   $("done-text").textContent = escapeInvisible(message);
   $("undo-error").textContent = "";
   $("done").hidden = false;
-  $("undo-change").hidden = path === undefined;
-  $(path === undefined ? "dismiss" : "undo-change").focus();
-}
-
-/** Shows the bar for a change that is undone in a review, which the function `review` opens. */
-export function offerReview(message, path, review) {
-  offer(message, path);
-  offered.review = review;
+  $("undo-change").hidden = !label;
+  $("undo-change").textContent = label;
+  $(label ? "undo-change" : "dismiss").focus();
 }
 
 export function dismiss() {
@@ -74,33 +66,29 @@ export function dismiss() {
 }
 
 /**
- * Undoes the change at once if the revert is exact and touches nothing else. If another client has changed the subtree
- * since, or the plan has notes or fails, the user gets the review instead.
+ * Undoes a delete of `count` znodes, from the zxid `first` to `last`, at once if the revert is exact and touches nothing else.
+ * If another client has changed the subtree since, or the plan has notes or fails, the user gets the review instead.
  */
-async function undo() {
-  const { path, before, last, deletion, review } = offered;
-  if (review) {
-    review();
+export async function undelete(path, first, last, count) {
+  let target = { deletion: `${first}-${last}` };
+  // The order matters: a change after the last preview makes the plan's code invalid.
+  const plan = await preview({ path, ...target }).catch(error => {
+    // Right after a purge, the peer cannot tell that the deletion began at `first`, but it can go back to that point.
+    target = error.status === GONE ? { at: pointBefore(first) } : target;
+    return target.at && preview({ path, ...target }).catch(() => null);
+  });
+  const isExact = plan?.transactions > 0 && plan.noteCount + plan.leftOutCount + plan.warnings.length === 0
+    && (target.deletion || plan.counts.CREATE === count && plan.counts.UPDATE + plan.counts.DELETE + plan.counts.REPLACE === 0);
+  const since = isExact && await preview({ path, at: last }).catch(() => null);
+  if (since?.transactions !== 0) {
+    openPast(path, target.deletion ?? target.at);
     return;
   }
-  const target = deletion ? { deletion } : { at: before };
-  $("undo-change").disabled = true;
-  try {
-    // The order matters: a change after the second preview makes the first one's code invalid.
-    const plan = await preview({ path, ...target }).catch(() => null);
-    const since = plan && last && await preview({ path, at: last }).catch(() => null);
-    if (since?.transactions === 0 && plan.transactions > 0 && plan.noteCount === 0 && plan.leftOutCount === 0 && (!deletion || plan.warnings.length === 0)) {
-      const { failure, leftOutCount, before: beforeUndo, zxid } = await apply({ path, ...target }, plan.code);
-      if (beforeUndo) {
-        offer(failure || leftOutCount > 0 ? `The undo of ${path} is not complete.` : `Undone: ${path} is as it was before.`, path, beforeUndo, zxid);
-      }
-      $("undo-error").textContent = escapeInvisible(failure ?? "");
-      dispatchEvent(new Event("hashchange")); // reloads the view
-    } else {
-      openPast(path, deletion ?? before);
-    }
-  } finally {
-    $("undo-change").disabled = false;
-    $("undo-change").focus();
+  const { failure, leftOutCount, before } = await apply({ path, ...target }, plan.code);
+  if (before) {
+    const message = failure || leftOutCount > 0 ? `The undo of ${path} is not complete.` : `Undone: ${path} is as it was before.`;
+    offer(message, "Delete again …", () => openPast(path, before));
   }
+  $("undo-error").textContent = escapeInvisible(failure ?? "");
+  dispatchEvent(new Event("hashchange")); // reloads the view
 }

@@ -2,7 +2,6 @@ package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.client.past.PlannedRevert;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.revert.RevertException;
 import io.fluxkeeper.core.revert.RevertPlan;
 import io.fluxkeeper.core.revert.RevertStep;
@@ -134,11 +133,17 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
     }
 
     private static AdminRequestException errorOf(RevertException impossible) {
-        return impossible.refused().code() == ErrorCode.REPLY_TOO_LARGE
-                ? new AdminRequestException(
+        return switch (impossible.refused().code()) {
+            case REPLY_TOO_LARGE ->
+                new AdminRequestException(
                         "the list of changed znodes takes more than " + (PLAN_BYTES_MAX >> 20)
-                                + " MiB, which is the limit of the admin port: use 'fluxkeeper revert', or revert smaller subtrees")
-                : AdminQuery.errorOf(impossible.refused());
+                                + " MiB, which is the limit of the admin port: use 'fluxkeeper revert', or revert smaller subtrees");
+            case PAST_INCOMPLETE ->
+                new AdminRequestException(
+                        HttpResponseStatus.GONE,
+                        impossible.refused().message() + ". The option Partial (partial=1) restores all that is kept");
+            default -> AdminQuery.errorOf(impossible.refused());
+        };
     }
 
     private static Preview previewOf(RevertRequest request, PlannedRevert planned, long limit) {
