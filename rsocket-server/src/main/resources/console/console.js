@@ -9,6 +9,7 @@ import * as overview from "./overview.js";
 import * as past from "./past.js";
 import { get } from "./peer.js";
 import * as peers from "./peers.js";
+import * as purged from "./purged.js";
 import * as quotas from "./quotas.js";
 import * as recipes from "./recipes.js";
 import * as route from "./route.js";
@@ -43,7 +44,7 @@ function ignore(event) {
 
 function start(token) {
   $("sidebar").hidden = document.querySelector("main").hidden = false;
-  [overview, tree, znode, create, search, past, undo, recipes, changes, clients, load, users, quotas].forEach(module => module.start());
+  [purged, overview, tree, znode, create, search, past, undo, recipes, changes, clients, load, users, quotas].forEach(module => module.start());
   $("menu").addEventListener("click", () => showMenu($("menu").ariaExpanded !== "true"));
   $("views").addEventListener("click", () => showMenu(false));
   $("leave").addEventListener("click", leave);
@@ -179,12 +180,16 @@ function onChange(event) {
   }
   // A znode that is created between RESET and EXACT may arrive only as PRESENT, so reload at both.
   if (["BEGIN", "RESET", "EXACT"].includes(event.type)) {
+    purged.checkForPurge();
     tree.reload();
     znode.scheduleReload();
     if (view === "past") {
       past.retry();
     }
   } else if (event.path && event.type !== "PRESENT") {
+    if (event.path === purged.PURGE_MARKER) {
+      purged.checkForPurge();
+    }
     changes.record(event);
     tree.changed(event.path, event.type);
     znode.changed(event.path);

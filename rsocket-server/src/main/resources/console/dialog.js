@@ -1,8 +1,12 @@
 // Questions in a modal dialog.
 
+import { onPurge } from "./purged.js";
 import { $, createElement, escapeInvisible, escapeInvisibleInLines } from "./text.js";
 
 let previous = Promise.resolve();
+
+// A question about a value must neither show a purged one nor write it back.
+onPurge(() => $("shown").hidden || $("question").close("no"));
 
 /**
  * Shows a confirmation dialog, and resolves to true if the user confirms. The optional `content` is a text or form
@@ -25,8 +29,10 @@ function ask(question, confirmLabel, content, destructive) {
   $("cancel").onclick = () => dialog.close("no");
   dialog.returnValue = "no";
   dialog.showModal();
-  return new Promise(resolve =>
-    dialog.addEventListener("close", () => resolve(dialog.returnValue === "yes"), { once: true }));
+  return new Promise(resolve => dialog.addEventListener("close", () => {
+    $("shown").textContent = "";
+    resolve(dialog.returnValue === "yes");
+  }, { once: true }));
 }
 
 /** Asks for one line of text, and resolves to null if the user cancels. */

@@ -2,6 +2,7 @@
 
 /* global ace */
 
+import { onPurge } from "./purged.js";
 import { $ } from "./text.js";
 
 const LINES_MAX = 30;
@@ -41,6 +42,12 @@ export class Editor {
     // These need extensions that the peer does not serve.
     this.#ace.commands.removeCommands(["showSettingsMenu", "openCommandPalette", "modeSelect", "gotoline"]);
     this.#ace.on("input", () => this.#selectLanguage());
+    onPurge(() => {
+      this.#ace.session.getUndoManager().reset();
+      // A hidden editor keeps the lines that it drew last, and draws again only when it is shown.
+      $(id).querySelectorAll(".ace_line").forEach(line => line.replaceChildren());
+      this.#ace.renderer.updateFull();
+    });
   }
 
   /** The text, in which every line ends with \n. */

@@ -2,6 +2,7 @@
 // tab is selected.
 
 import { get } from "./peer.js";
+import { onPurge } from "./purged.js";
 import { openBeforeDeletion } from "./review.js";
 import { open } from "./route.js";
 import * as story from "./story.js";
@@ -18,6 +19,7 @@ let onRestore = null;
 
 export function start(restore) {
   onRestore = restore;
+  onPurge(reload);
   $("older").addEventListener("click", load);
 }
 

@@ -3,6 +3,7 @@
 
 import * as point from "./point.js";
 import * as purge from "./purge.js";
+import { onPurge } from "./purged.js";
 import * as result from "./result.js";
 import * as review from "./review.js";
 import { $ } from "./text.js";
@@ -14,7 +15,8 @@ const STEPS = ["find", "review", "result"];
 export function start() {
   timeline.start();
   point.start();
-  purge.start(() => dispatchEvent(new Event("hashchange")));
+  purge.start();
+  onPurge(() => $("find").checkVisibility() && timeline.show({}));
   review.start(outcome => {
     result.show(outcome);
     showStep("result");

@@ -2,6 +2,7 @@
 // it shows what that erases.
 
 import { change, get, NOT_FOUND } from "./peer.js";
+import { checkForPurge } from "./purged.js";
 import { $, createElement, escapeInvisible, quoted, reporting } from "./text.js";
 import * as undo from "./undo.js";
 import { counted, time } from "./units.js";
@@ -11,7 +12,7 @@ const TYPING_PAUSE_MILLIS = 300;
 let timer = null;
 let described = null; // the typed path if the dialog shows its effects, otherwise null
 
-export function start(onPurged) {
+export function start() {
   $("purge").addEventListener("click", () => {
     $("purge-form").reset();
     onInput();
@@ -19,7 +20,7 @@ export function start(onPurged) {
   });
   $("purge-cancel").addEventListener("click", () => $("purge-dialog").close());
   $("purge-path").addEventListener("input", onInput);
-  $("purge-form").addEventListener("submit", reporting("purge-error", () => purge().then(onPurged)));
+  $("purge-form").addEventListener("submit", reporting("purge-error", purge));
 }
 
 function onInput() {
@@ -60,7 +61,7 @@ async function effects(path) {
     createElement("p", erased, { "class": "notice", "data-level": "bad" }),
     createElement("ul", [
       present,
-      path !== "/" && "Its ancestors can no longer be reverted to an earlier point, so finish any revert first. Other subtrees keep their past.",
+      path !== "/" && "Its ancestors can be reverted to an earlier point only in part, so finish any revert first. Other subtrees keep their past.",
       "The change log is emptied: the History of every znode starts anew, and watches that lag behind are reset.",
       "Existing backups are not changed.",
     ].filter(Boolean).map(line => createElement("li", line))),
@@ -75,9 +76,10 @@ async function purge() {
   $("purge-confirm").disabled = $("purge-path").readOnly = true;
   try {
     const { warning } = await change("DELETE", "past", { path });
+    await checkForPurge();
     $("purge-dialog").close();
     undo.offer(warning
-      ? `Warning: the secret may still be kept. ${quoted(path)} does not exist and is not in the change log, so check its spelling. Only the past of that exact path was purged.`
+      ? `Warning: the secret may still be kept. ${quoted(path)} does not exist and has no past, so check its spelling. Only the past of that exact path was purged.`
       : `Purged the past of ${quoted(path)}.`);
   } catch (error) {
     $("purge-dialog").showModal(); // the user may have closed it during the request

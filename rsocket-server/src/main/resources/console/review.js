@@ -5,6 +5,7 @@ import { confirmDialog } from "./dialog.js";
 import * as pasttree from "./pasttree.js";
 import { get, GONE, NOT_FOUND } from "./peer.js";
 import { previewSelection, withBlocked, written } from "./plan.js";
+import { onPurge } from "./purged.js";
 import { absolute, current, open, openPast, parentOf, pastLocationOf } from "./route.js";
 import { Selection } from "./selection.js";
 import * as steps from "./steps.js";
@@ -28,6 +29,7 @@ let selectFirstTab = null;
 export function start(showResult) {
   onResult = showResult;
   steps.start(preview);
+  onPurge(forgetValues);
   selectFirstTab = startTabs($("review-tabs"), showTree);
   [...OPTIONS, "except"].forEach(id => $(id).addEventListener("change", () => {
     subject.selection.decide();
@@ -67,6 +69,17 @@ export function show({ path, at }) {
   steps.clear(selection);
   selectFirstTab();
   preview();
+}
+
+/** The operator's choices stay. A review that is not visible is planned again when it is opened. */
+function forgetValues() {
+  previewed = { ...previewed }; // a plan that is still on its way may have been made before the purge
+  steps.clear(subject?.selection);
+  $("past-tree").replaceChildren();
+  if ($("review").checkVisibility()) {
+    showTree();
+    plan();
+  }
 }
 
 export function retry() {

@@ -18,13 +18,15 @@ import { counted, number, size } from "./units.js";
 import { decode, download, HEX_BYTES_MAX, hexDump, isJsonDocument, jsonError, load, preview, WRITE_BYTES_MAX } from "./value.js";
 
 const RELOAD_DELAY_MILLIS = 300;
+const DELETED = "This znode has been deleted.";
 
 const editor = new Editor("value", "Value", 14);
 
 let timer = null;
 let selectedPath = null; // the path that the user selected; its znode may still be loading
 let displayedPath = null; // the selected path if its znode has been displayed, otherwise null
-let loaded = null; // the znode as last read, or null
+let loaded = null; // the znode that the editor's text is based on, or null
+let newest = null; // differs from `loaded` if the znode changed while the user was editing; null if it was deleted
 let saving = false;
 
 export function start() {
@@ -64,7 +66,7 @@ export async function show(path) {
     scheduleReload();
     return true;
   }
-  if ((isEdited() || acl.isEdited()) && !await confirmDialog(`Leave ${loaded.path} without saving?`, "Leave")) {
+  if (hasUnsavedEdits() && !await confirmDialog(`Leave ${loaded.path} without saving?`, "Leave")) {
     return false;
   }
   selectedPath = path;
@@ -96,7 +98,9 @@ async function read(path) {
 }
 
 function empty(path, reason) {
-  loaded = null;
+  loaded = newest = null;
+  editor.show("", "");
+  showJson(null);
   acl.discard();
   showPath(path);
   $("znode").dataset.state = "missing";
@@ -116,8 +120,11 @@ function showPath(path) {
 
 function undo() {
   $("error").textContent = "";
-  fill(loaded);
-  scheduleReload(); // the znode may have changed while the user was editing
+  if (newest === null) {
+    empty(loaded.path, DELETED);
+  } else {
+    fill(newest);
+  }
 }
 
 /**
@@ -167,9 +174,11 @@ function missing(path, reason) {
   if (displayedPath !== path) {
     empty(path, reason);
   } else if (isEdited()) {
-    showNotice("This znode has been deleted.");
+    newest = null;
+    showJson(null);
+    showNotice(DELETED);
   } else {
-    empty(path, "This znode has been deleted.");
+    empty(path, DELETED);
   }
 }
 
@@ -204,11 +213,15 @@ function describeValue(znode) {
   $("version").textContent = `version ${znode.stat.version}, ${counted(znode.stat.dataLength, "byte")}`;
   $("value-hint").textContent = hint(znode);
   updateButtons();
-  showJson(znode.text);
-  history.show(znode.path, znode.stat.mzxid);
 }
 
-const showDetails = znode => [stat, acl, holders].forEach(section => section.show(znode));
+/** Shows the parts that follow the znode even while its value is being edited. */
+function showDetails(znode) {
+  newest = znode;
+  showJson(znode.text);
+  history.show(znode.path, znode.stat.mzxid);
+  [stat, acl, holders].forEach(section => section.show(znode));
+}
 
 function hint(znode) {
   const first = count => `Showing the first ${number(count)} of ${number(znode.stat.dataLength)} bytes; use Download to get the whole value.`;
@@ -303,6 +316,7 @@ async function put(known, bytes, typed) {
     } else if (saved.text !== null) {
       loaded = saved;
       describeValue(saved);
+      showDetails(saved);
     }
     scheduleReload();
   } finally {
@@ -322,7 +336,7 @@ async function restore(path, zxid) {
 async function removeShown() {
   const { path } = loaded;
   if (await remove(loaded) && selectedPath === path) {
-    empty(path, "This znode has been deleted.");
+    empty(path, DELETED);
     openZnode(parentOf(path));
   }
 }

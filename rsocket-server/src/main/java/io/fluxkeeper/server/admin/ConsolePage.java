@@ -74,6 +74,7 @@ public final class ConsolePage implements AdminEndpoint {
             "plan",
             "point",
             "purge",
+            "purged",
             "quotas",
             "recipes",
             "reload",

@@ -12,6 +12,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.TimelineQuery;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -129,15 +131,25 @@ public record PastPage(AdminQuery adminQuery, LocalPast past) implements AdminEn
         ZnodePath path = change.query().requiredZnode("path");
         Mono<ServerReply> purge = adminQuery.submit(
                 new ClientRequest.Multi(List.of(new RecipeOperation.Purge(path)), null), change.who());
-        // A mistyped path leaves the secret in place. The history is read first, because the purge empties it.
-        return adminQuery
-                .submit(new ClientRequest.GetHistory(path, null, 1, 0, 1, ReadStamp.NONE))
-                .map(history -> !((ServerReply.History) history).entries().isEmpty())
-                .onErrorReturn(true)
+        return hasTrace(path)
                 .flatMap(known -> purge.map(reply -> AdminResponse.json(new Purged(
                         path.value(),
                         reply.zxid().toString(),
-                        known ? null : path + " does not exist and is not in the change log; check its spelling"))));
+                        known ? null : "found no trace of " + path + ", now or in the past; check its spelling"))));
+    }
+
+    /** A mistyped path leaves the secret in place. The change log is not enough, because every purge empties it. */
+    private Mono<Boolean> hasTrace(ZnodePath path) {
+        Mono<Boolean> inChangeLog = adminQuery
+                .submit(new ClientRequest.GetHistory(path, null, 1, 0, 1, ReadStamp.NONE))
+                .map(history -> !((ServerReply.History) history).entries().isEmpty());
+        // Without an undo log, the purge of any path erases all earlier values.
+        Mono<Boolean> inUndoLog = LocalPast.bounded(past.pages(path).timeline())
+                .map(events -> !events.isEmpty())
+                .onErrorReturn(AdminRequestException.having(HttpResponseStatus.GONE), true);
+        return Flux.just(adminQuery.znode(path).hasElement(), inChangeLog, inUndoLog)
+                .concatMap(found -> found.onErrorReturn(false))
+                .hasElement(true);
     }
 
     private record Forecast(@Nullable String obstacle) {}
