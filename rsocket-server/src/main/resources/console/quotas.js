@@ -11,9 +11,11 @@ const QUOTAS_MAX = 1000;
 const COLUMNS = ["Path", "Znodes", "Data", ""];
 
 let quotas = [];
+let edited = null; // the quota that Edit has put into the form
 
 export function start() {
   $("set-quota").addEventListener("submit", reporting("set-quota-error", save));
+  $("set-quota").addEventListener("reset", () => (edited = null));
 }
 
 export async function refresh() {
@@ -46,14 +48,18 @@ function usage(used, soft, hard, format) {
 
 function edit(path) {
   const fields = $("set-quota").elements;
-  const { limits } = quotas.find(quota => quota.path === path);
-  Object.entries({ path, ...limits }).forEach(([name, value]) => (fields[name].value = value ?? ""));
+  edited = quotas.find(quota => quota.path === path);
+  Object.entries({ path, ...edited.limits }).forEach(([name, value]) => (fields[name].value = value ?? ""));
   fields.hardCount.focus();
 }
 
+/** Sends only the limits that the user has typed or cleared. */
 async function save() {
-  await submitAndClear($("set-quota"), fields =>
-    change("PUT", "quotas", Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ""))));
+  await submitAndClear($("set-quota"), async ({ path, ...typed }) => {
+    const before = edited?.path === path ? edited.limits : {};
+    const changed = Object.entries(typed).filter(([name, value]) => value !== String(before[name] ?? ""));
+    await change("POST", "quotas", { path, ...Object.fromEntries(changed.map(([name, value]) => [name, value || "none"])) });
+  });
   await refresh();
 }
 

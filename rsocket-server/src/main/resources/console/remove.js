@@ -6,8 +6,8 @@ import { $, escapeInvisible } from "./text.js";
 import * as undo from "./undo.js";
 import { counted, number } from "./units.js";
 
-/** Resolves to whether the znode was deleted. */
-export async function remove(znode) {
+/** Resolves to whether the znode was deleted. The `warning` is appended to the question. */
+export async function remove(znode, warning) {
   const batches = []; // the peer's reply to each delete request
   let undoable = false;
   try {
@@ -19,7 +19,7 @@ export async function remove(znode) {
     const question = undoable
       ? `Delete ${znode.path}${subtree}? You can undo this${below === 0 ? "" : ", except for ephemeral znodes"}.`
       : `Permanently delete ${znode.path}${subtree}?${forecast ? ` It may be impossible to undo: ${forecast.obstacle}.` : ""}`;
-    if (!await confirmDialog(question, label)) {
+    if (!await confirmDialog(question + warning, label)) {
       return false;
     }
     if (below === 0) {

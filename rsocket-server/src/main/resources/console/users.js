@@ -1,9 +1,9 @@
 // The Users view. It lists the users, their tokens, and each user's connections, watches and requests on this peer.
 
 import { confirmDialog, promptDialog } from "./dialog.js";
-import { change, list } from "./peer.js";
+import { change, CONFLICT, list } from "./peer.js";
 import { actions, fillTable, row } from "./table.js";
-import { $, badge, button, createElement, dangerButton, escapeInvisible, reporting, submitAndClear } from "./text.js";
+import { $, badge, button, createElement, dangerButton, reporting, submitAndClear } from "./text.js";
 import { number } from "./units.js";
 
 const USERS_MAX = 1000;
@@ -18,7 +18,10 @@ export const holdsNewToken = () => tokensPending > 0 || !$("issued").hidden;
 
 export function start() {
   $("add-user").addEventListener("submit", changing(add, "add-user-error"));
-  $("hide-token").addEventListener("click", () => showToken("", ""));
+  $("hide-token").addEventListener("click", () => {
+    $("issued").hidden = true;
+    $("issued-tokens").replaceChildren();
+  });
 }
 
 export async function refresh() {
@@ -49,7 +52,8 @@ const pageOf = name => "users/" + encodeURIComponent(name);
 async function add() {
   const warning = "After you add the first user, only operators may change settings, change the ensemble's members, or list clients.";
   if (!isFirst || await confirmDialog(warning, "Add user", null, { destructive: false })) {
-    await submitAndClear($("add-user"), ({ name, password }) => change("POST", pageOf(name), {}, password));
+    await submitAndClear($("add-user"), ({ name, password }) => change("POST", pageOf(name), {}, password)
+      .catch(error => Promise.reject(error.status === CONFLICT ? new Error(`There is already a user named ${name}.`) : error)));
   }
 }
 
@@ -61,24 +65,35 @@ async function setPassword(name) {
 }
 
 async function addToken(name) {
-  const program = await promptDialog(`Enter the name of the program that will use the new token. If ${name} already has a token for that program, the old token will be revoked.`, "Create token");
-  if (program !== null) {
-    tokensPending++;
-    const { token, replaced } = await change("POST", pageOf(name), { program }).finally(() => tokensPending--);
-    showToken(name, token);
-    $("token-replaced").hidden = !replaced;
-    $("hide-token").focus();
+  const program = await promptDialog(`Enter the name of the program that will use the new token of ${name}.`, "Create token");
+  if (program === null) {
+    return;
   }
+  await issueToken(name, program, 0).catch(async error => {
+    if (error.status !== CONFLICT) {
+      throw error;
+    }
+    if (await confirmDialog(`${name} already has a token for ${program}. Revoke it, and close the connections that use it?`, "Replace token")) {
+      await issueToken(name, program, 1);
+    }
+  });
 }
 
-function showToken(name, token) {
-  $("issued").hidden = !token;
-  $("issued-token").textContent = escapeInvisible(`${name}:${token}`);
+async function issueToken(name, program, replace) {
+  tokensPending++;
+  const { token, replaced } = await change("POST", pageOf(name), { program, replace }).finally(() => tokensPending--);
+  const note = replaced ? " The earlier token of that name is now revoked. Its programs are disconnected until they get this one." : "";
+  $("issued-tokens").append(createElement("p", `For ${program}.${note}`), createElement("pre", `${name}:${token}`));
+  $("issued").hidden = false;
+  $("hide-token").focus();
 }
 
 async function revoke(name, program) {
   if (await confirmDialog(`Revoke the token ${program} of ${name}, and close the connections that use it?`, "Revoke")) {
-    await change("DELETE", pageOf(name), { program });
+    const { revoked } = await change("DELETE", pageOf(name), { program });
+    if (!revoked) {
+      throw new Error(`${name} has no token ${program} any more, so nothing was revoked.`);
+    }
   }
 }
 

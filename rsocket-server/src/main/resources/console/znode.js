@@ -50,6 +50,8 @@ const isEdited = () => loaded !== null && loaded.text !== null && editor.text !=
 
 export const hasUnsavedEdits = () => isEdited() || acl.isEdited();
 
+const editsWarning = hasEdits => (hasEdits ? " Your unsaved edits are discarded." : "");
+
 /** Normalizes line endings as the editor does. */
 const forField = text => text.replace(/\r\n?/g, "\n");
 
@@ -276,7 +278,7 @@ async function upload() {
   if (file.size > WRITE_BYTES_MAX) {
     throw new Error(`An upload must be at most ${size(WRITE_BYTES_MAX)}, but ${file.name} has ${number(file.size)} bytes.`);
   }
-  if (await confirmDialog(`Replace the value of ${known.path} with ${file.name} (${size(file.size)})?`, "Replace")
+  if (await confirmDialog(`Replace the value of ${known.path} with ${file.name} (${size(file.size)})?${editsWarning(isEdited())}`, "Replace")
     && await mayReplace(known, await file.text())) {
     await write(known, new Uint8Array(await file.arrayBuffer()));
   }
@@ -328,14 +330,15 @@ async function put(known, bytes, typed) {
 async function restore(path, zxid) {
   const known = loaded;
   const value = await history.valueAt(path, zxid);
-  if (await confirmDialog(`Set ${path} to this value?`, "Restore", preview(value)) && await mayReplace(known, decode(value, true) ?? "")) {
-    await put(known, value, editor.text);
+  if (await confirmDialog(`Set ${path} to this value?${editsWarning(isEdited())}`, "Restore", preview(value))
+    && await mayReplace(known, decode(value, true) ?? "")) {
+    await write(known, value);
   }
 }
 
 async function removeShown() {
   const { path } = loaded;
-  if (await remove(loaded) && selectedPath === path) {
+  if (await remove(loaded, editsWarning(hasUnsavedEdits())) && selectedPath === path) {
     empty(path, DELETED);
     openZnode(parentOf(path));
   }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.client.Quota;
 import io.fluxkeeper.core.ByteSizes;
 import io.fluxkeeper.core.replica.contract.ReplicaInspector;
 import io.fluxkeeper.core.znode.QuotaLimits;
@@ -15,7 +16,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * {@code /quotas}: lists the quotas and their usage, in pages. PUT sets the quota of the znode named by the
- * {@code path} parameter, and DELETE removes that quota.
+ * {@code path} parameter, POST changes only the given limits, and DELETE removes that quota.
  */
 public record QuotasPage(AdminQuery adminQuery, LocalAdminClient client) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
@@ -61,41 +62,55 @@ public record QuotasPage(AdminQuery adminQuery, LocalAdminClient client) impleme
         String path = query.znode("path").value();
         Mono<Void> done = switch (change.method().name()) {
             case "PUT" -> {
-                QuotaLimits limits = limits(query);
+                QuotaLimits limits = limits(query, QuotaLimits.NONE);
                 yield client.call(admin -> admin.setQuota(path, limits));
             }
+            case "POST" ->
+                client.call(admin -> admin.quota(path)
+                        .map(Quota::limits)
+                        .defaultIfEmpty(QuotaLimits.NONE)
+                        .flatMap(before -> admin.setQuota(path, limits(query, before))));
             case "DELETE" -> {
                 query.allowOnly(Set.of("path"));
                 yield client.call(admin -> admin.deleteQuota(path));
             }
-            default -> throw change.wrongMethod("GET, PUT and DELETE");
+            default -> throw change.wrongMethod("GET, POST, PUT and DELETE");
         };
         return done.thenReturn(AdminResponse.json(Map.of("path", path)));
     }
 
-    private static QuotaLimits limits(AdminRequest query) {
+    /** @param before has the limits that apply where the request gives none */
+    private static QuotaLimits limits(AdminRequest query, QuotaLimits before) {
         query.allowOnly(Set.of("path", "softCount", "softBytes", "hardCount", "hardBytes"));
         QuotaLimits limits = new QuotaLimits(
-                limit(query, "softCount"),
-                size(query, "softBytes"),
-                limit(query, "hardCount"),
-                size(query, "hardBytes"));
+                limit(query, "softCount", before.softCount()),
+                limit(query, "softBytes", before.softBytes()),
+                limit(query, "hardCount", before.hardCount()),
+                limit(query, "hardBytes", before.hardBytes()));
         if (limits.equals(QuotaLimits.NONE)) {
             throw new AdminRequestException("a quota must have at least one limit");
         }
+        requireOrder("znodes", limits.softCount(), limits.hardCount());
+        requireOrder("bytes", limits.softBytes(), limits.hardBytes());
         return limits;
     }
 
-    private static @Nullable Long size(AdminRequest query, String name) {
-        String text = query.text(name);
-        try {
-            return text == null ? null : ByteSizes.parse(text);
-        } catch (IllegalArgumentException wrong) {
-            throw new AdminRequestException(name + ": " + wrong.getMessage());
+    private static void requireOrder(String unit, @Nullable Long soft, @Nullable Long hard) {
+        if (soft != null && QuotaLimits.isAbove(soft, hard)) {
+            throw new AdminRequestException(
+                    "the soft limit of " + soft + " " + unit + " must not exceed the hard limit of " + hard);
         }
     }
 
-    private static @Nullable Long limit(AdminRequest query, String name) {
-        return query.text(name) == null ? null : query.number(name, 0, Long.MAX_VALUE, 0);
+    private static @Nullable Long limit(AdminRequest query, String name, @Nullable Long before) {
+        String text = query.text(name);
+        if (text == null || text.equals("none")) {
+            return text == null ? before : null;
+        }
+        try {
+            return name.endsWith("Bytes") ? ByteSizes.parse(text) : query.number(name, 0, Long.MAX_VALUE, 0);
+        } catch (IllegalArgumentException wrong) {
+            throw new AdminRequestException(name + ": " + wrong.getMessage());
+        }
     }
 }

@@ -348,10 +348,11 @@ class ConsoleIT {
         view("users");
         press("New token for anna");
         browser.press("desk" + ENTER);
+        confirm("already has a token for desk");
 
         browser.awaitText("#offline", "not valid any more");
         browser.awaitText("#issued", "earlier token");
-        String issued = browser.text("#issued-token");
+        String issued = browser.text("#issued pre");
         browser.click("#hide-token");
         browser.awaitText("#sign-in-error", "not valid any more");
         browser.type("#token", issued + ENTER);
@@ -1524,9 +1525,9 @@ class ConsoleIT {
         browser.type("#user-name", "bert" + ENTER);
         press("New token for bert");
         browser.press("worker" + ENTER);
-        browser.awaitText("#issued-token", "bert:");
+        browser.awaitText("#issued pre", "bert:");
         FluxkeeperClient bert = clientOfShownPeer()
-                .authenticate("user", browser.text("#issued-token"))
+                .authenticate("user", browser.text("#issued pre"))
                 .connect()
                 .block(SOON);
         browser.click("#hide-token");
