@@ -41,8 +41,12 @@ export function show(znode) {
     $("acl-entries").replaceChildren(...znode.acl.map(entry));
     $("acl-error").textContent = "";
     setEdited(false);
+  } else if (!isSame && base.stat.czxid === znode.stat.czxid && valuesOf(znode.acl.map(entry)) === valuesOf($("acl-entries").children)) {
+    base = znode; // the form was saved, although its response may have been lost
   }
 }
+
+const valuesOf = items => JSON.stringify([...items].map(item => [...item.querySelectorAll("[type=text], :checked")].map(field => field.value)));
 
 function setEdited(value) {
   edited = value;
@@ -103,7 +107,7 @@ async function save() {
     base = { ...known, stat }; // later edits stay in the form, and build on the saved ACL
   }
   await saveDescendants(put, saved);
-  if (base?.stat === stat && edits === sent) {
+  if (base?.path === known.path && edits === sent) {
     discard();
   }
 }

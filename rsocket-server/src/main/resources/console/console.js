@@ -23,7 +23,7 @@ import * as users from "./users.js";
 import * as znode from "./znode.js";
 
 const POLL_MILLIS = 3000;
-const POLLED = { overview, recipes, peers, clients, load, users, quotas };
+const POLLED = { overview, znodes: znode, recipes, peers, clients, load, users, quotas };
 
 const polling = new Set(); // the views with a request in flight
 let view = null;

@@ -6,6 +6,7 @@ export const NOT_FOUND = 404;
 export const CONFLICT = 409;
 export const GONE = 410;
 export const CHOICE_REQUIRED = 428;
+const OUTCOME_UNKNOWN = 504;
 
 /** The request timeout. It is longer than the peer's own timeouts, so that the peer's error arrives first. */
 const TIMEOUT_MILLIS = 35_000;
@@ -25,6 +26,10 @@ export class HttpError extends Error {
 
   get isAccessDenied() {
     return this.status === UNAUTHORIZED || this.status === 403;
+  }
+
+  get mayHaveBeenApplied() {
+    return this.status === UNREACHABLE || this.status === OUTCOME_UNKNOWN;
   }
 }
 
@@ -70,7 +75,11 @@ export async function list(page, parameters, wanted) {
 export const ifUnchanged = ({ path, stat }) => ({ path, version: stat.version, czxid: stat.czxid });
 
 export async function change(method, page, parameters, body, timeoutMillis = TIMEOUT_MILLIS) {
-  return (await send(method, page, parameters, body, AbortSignal.timeout(timeoutMillis))).json();
+  try {
+    return await (await send(method, page, parameters, body, AbortSignal.timeout(timeoutMillis))).json();
+  } catch (error) {
+    throw error.status || parameters.preview ? error : new HttpError(UNREACHABLE, "The peer did not answer, so the change may or may not have been applied.");
+  }
 }
 
 /**

@@ -28,6 +28,8 @@ let displayedPath = null; // the selected path if its znode has been displayed, 
 let loaded = null; // the znode that the editor's text is based on, or null
 let newest = null; // differs from `loaded` if the znode changed while the user was editing; null if it was deleted
 let saving = false;
+let unanswered = null; // the last write whose outcome is unknown, as the arguments of put()
+let isStale = false; // whether the last read has failed
 
 export function start() {
   $("edit").addEventListener("submit", reporting("error", save));
@@ -94,19 +96,27 @@ async function read(path) {
     }
   } catch (error) {
     if (selectedPath === path) {
-      empty(path, error.message);
+      isStale = error.status !== NOT_FOUND;
+      empty(path, error.message, isStale ? "unknown" : "missing");
     }
   }
 }
 
-function empty(path, reason) {
+/** Retries a read that has failed. */
+export function refresh() {
+  if (isStale) {
+    scheduleReload();
+  }
+}
+
+function empty(path, reason, state = "missing") {
   loaded = newest = null;
   editor.show("", "");
   showJson(null);
   acl.discard();
   showPath(path);
-  $("znode").dataset.state = "missing";
-  $("gone").hidden = false;
+  $("znode").dataset.state = state;
+  $("gone").hidden = state !== "missing";
   showNotice(reason);
   history.show(path, null);
 }
@@ -154,10 +164,14 @@ async function reload() {
     return;
   }
   const isStillShown = () => loaded === before && selectedPath === path;
+  isStale = false;
   try {
     const now = await load(path, loaded);
     if (!isStillShown() || saving) {
       scheduleReload(); // this result may be older than the displayed znode, or report this window's own write
+    } else if (unanswered && displayedPath === path && isResultOf(unanswered, now)) {
+      $("error").textContent = "";
+      showWritten(now, unanswered.typed);
     } else if (!isEdited() || loaded.path !== path) {
       fill(now);
     } else {
@@ -165,7 +179,9 @@ async function reload() {
       showDetails(now);
     }
   } catch (error) {
-    if (error.status === NOT_FOUND && isStillShown()) {
+    if (error.status !== NOT_FOUND) {
+      isStale = true;
+    } else if (isStillShown()) {
       missing(path, error.message);
     }
   }
@@ -288,43 +304,60 @@ async function write(znode, bytes) {
   const { path } = znode;
   const typed = editor.text;
   for (let known = znode; ;) {
+    const attempt = { known, bytes, typed };
     try {
-      return await put(known, bytes, typed);
+      return await put(attempt);
     } catch (error) {
+      if (error.mayHaveBeenApplied) {
+        unanswered = attempt;
+        scheduleReload();
+      }
       if (error.status !== CONFLICT) {
         throw error;
       }
     }
     const now = await load(path, loaded);
-    if (!await confirmDialog(`${path} has ${describeChange(known, now)}. Overwrite this?`, "Overwrite", now.text ?? "(binary data)")) {
+    if (isResultOf(attempt, now)) { // a browser resends a request whose connection was closed
+      return showWritten(now, typed);
+    }
+    if (!(unanswered && isResultOf(unanswered, now))
+      && !await confirmDialog(`${path} has ${describeChange(known, now)}. Overwrite this?`, "Overwrite", now.text ?? "(binary data)")) {
       return;
     }
     known = now;
   }
 }
 
-/** Writes a value. If the editor's text is no longer `typed` by then, it stays, as an edit of the written version. */
-async function put(known, bytes, typed) {
+/** Whether the znode is exactly as this write would have left it. */
+const isResultOf = ({ known, bytes }, now) => now.path === known.path && now.stat.czxid === known.stat.czxid
+  && now.stat.version === known.stat.version + 1 && now.stat.dataLength === bytes.length && bytes.every((byte, index) => byte === now.bytes[index]);
+
+async function put({ known, bytes, typed }) {
   saving = true;
   updateButtons();
   try {
     const { stat: written } = await change("PUT", "znode", ifUnchanged(known), bytes);
-    const saved = { ...known, stat: written, bytes, whole: true, text: decode(bytes, true) };
-    if (displayedPath !== known.path) {
-      return;
-    }
-    if (editor.text === typed) {
-      fill(saved);
-    } else if (saved.text !== null) {
-      loaded = saved;
-      describeValue(saved);
-      showDetails(saved);
-    }
-    scheduleReload();
+    showWritten({ ...known, stat: written, bytes, whole: true, text: decode(bytes, true) }, typed);
   } finally {
     saving = false;
     updateButtons();
   }
+}
+
+/** Shows this window's write. If the editor's text is no longer `typed`, it stays, as an edit of the written version. */
+function showWritten(saved, typed) {
+  unanswered = null;
+  if (displayedPath !== saved.path) {
+    return;
+  }
+  if (editor.text === typed) {
+    fill(saved);
+  } else if (saved.text !== null) {
+    loaded = saved;
+    describeValue(saved);
+    showDetails(saved);
+  }
+  scheduleReload();
 }
 
 async function restore(path, zxid) {
