@@ -1,7 +1,7 @@
 // The dialog that creates a child of a znode.
 
 import { Editor } from "./editor.js";
-import { change } from "./peer.js";
+import { change, get } from "./peer.js";
 import { childOf, openZnode } from "./route.js";
 import { $, escapeInvisible, reporting } from "./text.js";
 
@@ -34,7 +34,11 @@ async function create() {
   const name = $("child").value;
   const { text } = editor;
   const path = childOf(parent, name);
-  await change("POST", "znode", { path }, text);
+  const parents = name.includes("/") ? 1 : 0;
+  if (parents) {
+    await get("acl", { path: parent }); // only the parents that the user has typed may be created
+  }
+  await change("POST", "znode", { path, parents }, text);
   if ($("child").value === name && editor.text === text) {
     discard();
     openZnode(path);

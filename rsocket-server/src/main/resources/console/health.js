@@ -49,7 +49,7 @@ function peerProblems(peers) {
       ? "status unknown; to see other peers, sign in as NAME:TOKEN of a user in access.super"
       : peer.failure?.replace(peer.address, "").replace(/^:? /, "");
     for (const problem of [failure, peer.serving === false && "not serving", peer.note, lag].filter(Boolean)) {
-      affected.set(problem, [...affected.get(problem) ?? [], peer.peer ?? peer.address]);
+      affected.set(problem, [...affected.get(problem) ?? [], peer.peer]);
     }
   }
   return [...affected].map(([problem, names]) => `${names.length > 1 ? "Peers" : "Peer"} ${names.join(", ")}: ${problem}`);

@@ -44,8 +44,8 @@ function showHealth({ level, verdict, summary, problems }, peers) {
   update($("verdict"), [icon(level), createElement("strong", verdict), createElement("span", summary, { class: "hint" })]);
   update($("problems"), problems.map(problem => createElement("li", problem, { "class": "notice", "data-level": level })));
   update($("members"), peers.map(peer => createElement("li", [
-    createElement("strong", peer.failure ? peer.address : `Peer ${peer.peer}`, { "class": "status", "data-level": levelOf(peer) }),
+    createElement("strong", `Peer ${peer.peer}`, { "class": "status", "data-level": levelOf(peer) }),
     badge(roleOf(peer), roleOf(peer) === "following" ? null : levelOf(peer)),
-    createElement("span", peer.failure ? "" : `${peer.address} · ${counted(peer.sessions, "session")}`, { class: "hint" }),
+    createElement("span", peer.failure ? peer.address : `${peer.address} · ${counted(peer.sessions, "session")}`, { class: "hint" }),
   ])));
 }

@@ -6,7 +6,7 @@ import { fillTable, row } from "./table.js";
 import { $, badge, createElement, emptyState, escapeInvisible, update } from "./text.js";
 import { counted, duration, number } from "./units.js";
 
-const COLUMNS = ["State", "For", "Name", "Host", "Session", "Detail"];
+const COLUMNS = ["State", "For", "Name", "Host", "User", "Session", "Detail"];
 const LIMITS = { recipes: "the most that this page shows", memory: "at its memory limit", time: "at its time limit" };
 
 /** After a search, polling pauses for this multiple of its duration, so that an open page does not keep the peer busy. */
@@ -59,7 +59,7 @@ function clear(status) {
   $("recipe-list").replaceChildren();
 }
 
-function draw(path, { items, complete, stoppedBy, now }) {
+function draw(path, { items, complete, stoppedBy, now, identities }) {
   const troubled = items.filter(recipe => recipe.problems.length > 0).length;
   $("recipe-count").textContent = escapeInvisible(items.length === 0
     ? ""
@@ -68,7 +68,7 @@ function draw(path, { items, complete, stoppedBy, now }) {
     ? ""
     : `The list is incomplete: the search stopped after ${counted(items.length, "recipe")}, ${LIMITS[stoppedBy]}. Choose a smaller subtree.`;
   const none = emptyState("recipes", `Found no locks, elections, groups, services, queues or runs in ${path}.`);
-  update($("recipe-list"), items.length === 0 ? [createElement("li", none, { class: "card" })] : items.map(recipe => card(recipe, now)));
+  update($("recipe-list"), items.length === 0 ? [createElement("li", none, { class: "card" })] : items.map(recipe => card(recipe, now, identities)));
 }
 
 /** Ages are measured with the peer's clock, because the browser's may be wrong. */
@@ -77,7 +77,7 @@ function age(since, now) {
   return millis < 1000 ? "< 1 s" : duration(millis - millis % 1000);
 }
 
-function card({ kind, path, summary, counts, oldest, problems, participants, more }, now) {
+function card({ kind, path, summary, counts, oldest, problems, participants, more }, now, identities) {
   const parts = [
     createElement("div", [createElement("h2", linkTo(path)), badge(kind, "info")], { class: "title" }),
     createElement("p", summary + (oldest === null ? "" : `; the oldest element is ${age(oldest, now)} old`)),
@@ -90,7 +90,7 @@ function card({ kind, path, summary, counts, oldest, problems, participants, mor
   if (participants.length > 0) {
     const table = createElement("table");
     fillTable(table, COLUMNS, participants.map(each => row(COLUMNS, [
-      each.state, age(each.since, now), each.name || null, host(each), each.session, each.detail || null,
+      each.state, age(each.since, now), each.name || null, host(each), users(identities[each.session]), each.session, each.detail || null,
     ])));
     parts.push(createElement("div", table, { class: "wide" }));
   }
@@ -99,5 +99,8 @@ function card({ kind, path, summary, counts, oldest, problems, participants, mor
   }
   return createElement("li", parts, { "class": "card", "data-kind": kind });
 }
+
+/** The Host column already has the address. */
+const users = (identities = []) => identities.filter(identity => !identity.startsWith("ip:"));
 
 const host = ({ address, session, connected }) => address ?? (session && (connected === false ? "not connected" : "unknown"));

@@ -18,6 +18,7 @@ import { counted, number, size } from "./units.js";
 import { decode, download, HEX_BYTES_MAX, hexDump, isJsonDocument, jsonError, load, preview, WRITE_BYTES_MAX } from "./value.js";
 
 const RELOAD_DELAY_MILLIS = 300;
+const BUILT_IN = ["/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota"];
 const DELETED = "This znode has been deleted.";
 
 const editor = new Editor("value", "Value", 14);
@@ -218,6 +219,7 @@ function fill(znode) {
   showNotice("");
   $("znode").dataset.state = "exists";
   $("gone").hidden = true;
+  $("remove").hidden = BUILT_IN.includes(znode.path);
   showPath(znode.path);
   editor.show(znode.path, forField(znode.text ?? hexDump(znode.bytes)), {
     readOnly: znode.text === null || !znode.whole || hasMixedLineEnds(znode.text),

@@ -105,7 +105,9 @@ public final class AdminQuery {
     }
 
     static AdminEndpoint.AdminRequestException errorOf(ServerReply.Refused refused) {
-        return new AdminEndpoint.AdminRequestException(statusOf(refused.code()), refused.message());
+        // An HTTP client has not written the transaction, so the position of the failed operation means nothing to it.
+        String message = refused.message().replaceFirst("^(then|otherwise)\\[\\d+]: ", "");
+        return new AdminEndpoint.AdminRequestException(statusOf(refused.code()), message);
     }
 
     static HttpResponseStatus statusOf(ErrorCode code) {

@@ -3,6 +3,7 @@ package io.fluxkeeper.server.admin;
 import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.PeerStatus;
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -29,16 +30,17 @@ public record EnsemblePage(MemberAddresses members, PeersByClient peers) impleme
                 .flatMapSequential(
                         member -> members.ask(member.getKey(), Routes.ENSEMBLE_STATUS, ServerReply.Relayed::status)
                                 .map(status -> new PeerStatus(member.getValue(), status, null))
-                                .switchIfEmpty(status(member.getValue(), query.token())))
+                                .switchIfEmpty(status(member.getValue(), query.token()))
+                                .map(status -> Map.entry(member.getKey(), status)))
                 .collectList()
                 .map(peers -> {
                     Zxid newest = peers.stream()
-                            .map(PeerStatus::status)
+                            .map(peer -> peer.getValue().status())
                             .filter(Objects::nonNull)
                             .map(ServerReply.Status::zxid)
                             .reduce(Zxid.ZERO, Zxid::max);
                     return AdminResponse.json(
-                            peers.stream().map(peer -> json(peer, newest)).toList());
+                            peers.stream().map(peer -> json(peer.getKey(), peer.getValue(), newest)).toList());
                 });
     }
 
@@ -63,13 +65,14 @@ public record EnsemblePage(MemberAddresses members, PeersByClient peers) impleme
         return failure == null ? Mono.just(peer) : Mono.error(failure);
     }
 
-    private static Map<String, @Nullable Object> json(PeerStatus peer, Zxid newest) {
+    private static Map<String, @Nullable Object> json(PeerId id, PeerStatus peer, Zxid newest) {
         ServerReply.Status status = peer.status();
         if (status != null) {
             return PeerJson.status(peer.address(), status, status.connections(), newest);
         }
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("address", peer.address());
+        json.put("peer", id.value());
         json.put(
                 "failure", peer.failure() == null ? "no answer" : peer.failure().getMessage());
         return json;

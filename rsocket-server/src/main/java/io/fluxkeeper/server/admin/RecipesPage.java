@@ -9,9 +9,11 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.admin.AdminEndpoint.AdminResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -64,6 +66,11 @@ public record RecipesPage(AdminQuery adminQuery, MemberAddresses members) implem
                 report.recipes().stream()
                         .map(recipe -> RecipeJson.of(recipe, locations))
                         .toList());
+        Map<String, List<String>> identities = new TreeMap<>();
+        locations.found().forEach((session, location) -> identities.put(session.toString(), location.client().identities().stream()
+                .map(who -> who.scheme() + ":" + who.id())
+                .toList()));
+        json.put("identities", identities);
         json.put("complete", report.cut() == null);
         json.put("stoppedBy", report.cut() == null ? null : report.cut().name().toLowerCase(Locale.ROOT));
         json.put("now", System.currentTimeMillis());
