@@ -106,6 +106,23 @@ public final class Browser implements AutoCloseable {
         call("POST", element(selector, "click"), Map.of());
     }
 
+    /** Sends the second click of a double click, however long ago the first one was. */
+    public void clickAgain(String selector) throws IOException, InterruptedException {
+        JsonNode box = run("return document.querySelector(arguments[0]).getBoundingClientRect().toJSON()", selector);
+        double x = box.get("x").asDouble() + box.get("width").asDouble() / 2;
+        double y = box.get("y").asDouble() + box.get("height").asDouble() / 2;
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            devTools("Input.dispatchMouseEvent", Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", 2));
+        }
+    }
+
+    /** Sends the Enter that a keyboard repeats while the key is held down. */
+    public void repeatEnter() throws IOException, InterruptedException {
+        devTools(
+                "Input.dispatchKeyEvent",
+                Map.of("type", "keyDown", "key", "Enter", "text", "\r", "windowsVirtualKeyCode", 13, "autoRepeat", true));
+    }
+
     /** Replaces the field's content by typing. */
     public void type(String selector, String text) throws IOException, InterruptedException {
         call("POST", element(selector, "clear"), Map.of());

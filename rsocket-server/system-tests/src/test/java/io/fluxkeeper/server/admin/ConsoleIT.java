@@ -54,6 +54,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -195,6 +196,31 @@ class ConsoleIT {
                 window.fetch = (url, options) => options.method === method && url.startsWith(start)
                   ? send(url, options).then(response => held.then(() => response)) : send(url, options);
                 """, method, urlStart);
+    }
+
+    /** Lets the requests that match both prefixes reach the peer, but fails them until {@link #releaseResponses}. */
+    private static void loseResponses(String method, String urlStart) throws IOException, InterruptedException {
+        browser.run("""
+                const [method, start] = arguments, send = fetch;
+                window.release = () => window.fetch = send;
+                window.fetch = (url, options) => options.method.startsWith(method) && url.startsWith(start)
+                  ? send(url, options).then(() => Promise.reject(new TypeError())) : send(url, options);
+                """, method, urlStart);
+    }
+
+    /** Returns how many matching requests the page starts during the action. */
+    private static int requestsDuring(String method, String urlStart, Executable action) throws Throwable {
+        browser.run("""
+                const [method, start] = arguments, send = fetch;
+                let count = 0;
+                window.stopCounting = () => { window.fetch = send; return count; };
+                window.fetch = (url, options) => {
+                  count += options.method === method && url.startsWith(start);
+                  return send(url, options);
+                };
+                """, method, urlStart);
+        action.execute();
+        return browser.run("return stopCounting()").asInt();
     }
 
     private static void releaseResponses() throws IOException, InterruptedException {
@@ -1770,6 +1796,432 @@ class ConsoleIT {
         browser.photograph(PICTURES.resolve("changes.png"));
     }
 
+    private static void open(String path) throws IOException, InterruptedException {
+        client.raw().sync().block(SOON);
+        browser.run("location.hash = arguments[0]", "#/znodes" + path);
+        await().until(() -> browser.text("#znode[data-state=exists]:not([inert]) #path").equals(path));
+        tab("content");
+    }
+
+    private static void save(String text, int version) throws IOException, InterruptedException {
+        edit("#value", text);
+        browser.click("#save");
+        browser.awaitText("#version", "version " + version);
+    }
+
+    /** Includes the text of hidden elements. */
+    private static String wholePage() throws IOException, InterruptedException {
+        return browser.run("return document.body.textContent").asText();
+    }
+
+    private static void purgeElsewhere(String path, String secret) throws IOException, InterruptedException {
+        assertThat(wholePage()).contains(secret);
+        command("purge", "--yes", path);
+        await().until(() -> !wholePage().contains(secret));
+    }
+
+    private static void purgeHere(String path) throws IOException, InterruptedException {
+        browser.run("location.hash = '#/past/'");
+        browser.awaitText("#purge", "Purge");
+        browser.click("#purge");
+        browser.press(path);
+        browser.awaitText("#purge-effects", "at and below");
+        browser.click("#purge-confirm");
+        browser.awaitText("#done-text", path);
+    }
+
+    @Test
+    void aPurgeClearsEveryCopyThatThePageHolds() throws Exception {
+        purgeClearsTheHistoryAndItsQuestion();
+        purgeClearsTheEditorsUndo();
+        purgeClearsTheOldValueBehindADraft();
+        purgeClearsAReview();
+        purgeClearsADeletedZnode();
+    }
+
+    private void purgeClearsTheHistoryAndItsQuestion() throws Exception {
+        set("/vault-history", "hunter3");
+        open("/vault-history");
+        browser.awaitText("#value", "hunter3");
+        tab("history");
+        set("/vault-history", "safe");
+        browser.awaitText("#revisions li:nth-child(2)", "hunter3");
+        browser.click("#revisions li:nth-child(2) button");
+        browser.awaitText("#shown", "hunter3");
+        purgeElsewhere("/vault-history", "hunter3");
+        assertThat(browser.text("#question")).isEmpty();
+        tab("content");
+        browser.awaitText("#value", "safe");
+    }
+
+    private void purgeClearsTheEditorsUndo() throws Exception {
+        set("/vault-editor", "hunter4");
+        open("/vault-editor");
+        save("safe", 2);
+        purgeHere("/vault-editor");
+        open("/vault-editor");
+        browser.click("#value");
+        browser.press(CONTROL + "zzzz");
+        assertThat(typed()).isEqualTo("safe");
+    }
+
+    private void purgeClearsTheOldValueBehindADraft() throws Exception {
+        set("/vault-draft", "[\"hunter5\"]");
+        open("/vault-draft");
+        edit("#value", "draft");
+        set("/vault-draft", "safe");
+        browser.awaitText("#news", "changed meanwhile");
+        command("purge", "--yes", "/vault-draft");
+        await().until(() -> !wholePage().contains("hunter5"));
+        assertThat(typed()).isEqualTo("draft");
+        holdResponses("GET", "znode?");
+        browser.click("#undo");
+        String discarded = typed();
+        releaseResponses();
+        assertThat(discarded).isEqualTo("safe");
+    }
+
+    private void purgeClearsAReview() throws Exception {
+        set("/vault-review", "hunter6");
+        Object leaked = client.raw().get("/vault-review").block(SOON).stat().mzxid();
+        set("/vault-review", "safe");
+        browser.run("location.hash = '#/past/vault-review?at=' + arguments[0]", leaked.toString());
+        browser.awaitText("#steps", "hunter6");
+        tab("past-tree");
+        browser.awaitText("#past-tree", "hunter6");
+        purgeElsewhere("/vault-review", "hunter6");
+    }
+
+    private void purgeClearsADeletedZnode() throws Exception {
+        set("/vault-deleted", "[\"hunter7\"]");
+        open("/vault-deleted");
+        browser.awaitText("#value", "hunter7");
+        client.raw().delete("/vault-deleted").block(SOON);
+        browser.awaitText("#news", "has been deleted");
+        command("purge", "--yes", "/vault-deleted");
+        await().until(() -> !wholePage().contains("hunter7"));
+        assertThat(typed()).isEmpty();
+    }
+
+    @Test
+    void aPurgeDoesNotMisleadLaterActions() throws Exception {
+        theSecondOfTwoPurgesSucceeds();
+        aReviewAboveAPurgeNamesPartial();
+        aDeleteRightAfterAPurgeIsUndone();
+        aDeleteThatMayBeTruncatedLeadsToTheTimeline();
+    }
+
+    private void theSecondOfTwoPurgesSucceeds() throws Exception {
+        for (String path : List.of("/first-leak", "/second-leak")) {
+            set(path, "secret");
+            client.raw().delete(path).block(SOON);
+        }
+        set("/third-leak", "replaced");
+        for (String path : List.of("/first-leak", "/second-leak", "/third-leak")) {
+            purgeHere(path);
+            assertThat(browser.text("#done-text")).startsWith("Purged");
+        }
+    }
+
+    private void aReviewAboveAPurgeNamesPartial() throws Exception {
+        reviewBadPush("/above", "config");
+        set("/above/secret", "leaked");
+        client.raw().delete("/above/secret").block(SOON);
+        command("purge", "--yes", "/above/secret");
+        browser.click("#preview-again");
+        browser.awaitText("#plan-error", "Partial");
+        browser.click("#partial");
+        revert("update 1 znode", "everted /above");
+        client.raw().sync().block(SOON);
+        assertThat(value("/above/config")).isEqualTo("good");
+    }
+
+    private void aDeleteRightAfterAPurgeIsUndone() throws Exception {
+        createChildren("/purged-parent", 3);
+        open("/purged-parent");
+        browser.click("#remove");
+        browser.awaitText("#question-text", "You can undo this");
+        command("purge", "--yes", "/purged-parent/item-0");
+        browser.click("#agree");
+        browser.awaitText("#done-text", "Deleted /purged-parent");
+        browser.click("#undo-change");
+        browser.awaitText("#done-text", "Undone");
+        assertThat(childCount("/purged-parent")).isEqualTo(3);
+    }
+
+    private void aDeleteThatMayBeTruncatedLeadsToTheTimeline() throws Exception {
+        createChildren("/truncated", 3);
+        command("purge", "--yes", "/truncated/item-0");
+        client.raw().deleteSubtree("/truncated").blockLast(SOON);
+        browser.run("location.hash = '#/znodes/truncated'");
+        browser.awaitText("#gone", "Restore this znode");
+        browser.click("#restore-deleted");
+        browser.awaitText("#past", "/truncated");
+    }
+
+    @Test
+    void aRepeatedClickOrKeyActsOnce() throws Throwable {
+        undoIsNotTakenBackByADoubleClick();
+        aHeldEnterDoesNotUndoADelete();
+        aUserIsAddedOnce();
+    }
+
+    private static void deleteWithChildren(String path) throws IOException, InterruptedException {
+        createChildren(path, 2);
+        open(path);
+        browser.click("#remove");
+        confirm("Delete " + path);
+        browser.awaitText("#done-text", "Deleted " + path);
+    }
+
+    private void undoIsNotTakenBackByADoubleClick() throws Throwable {
+        deleteWithChildren("/clicked");
+        browser.click("#undo-change");
+        browser.awaitText("#done-text", "Undone");
+        assertThat(requestsDuring("GET", "revert", () -> browser.clickAgain("#undo-change")))
+                .isZero();
+        assertThat(browser.run("return location.hash").asText()).startsWith("#/znodes");
+
+        browser.click("#undo-change");
+        browser.awaitText("#plan", "delete 3 znodes");
+        assertThat(childCount("/clicked")).isEqualTo(2);
+    }
+
+    private void aHeldEnterDoesNotUndoADelete() throws Throwable {
+        deleteWithChildren("/held");
+        awaitElement("#undo-change:focus");
+        assertThat(requestsDuring("GET", "revert", browser::repeatEnter)).isZero();
+        browser.click("#dismiss");
+    }
+
+    private void aUserIsAddedOnce() throws Throwable {
+        view("users");
+        browser.awaitText("#user-table", "anna");
+        holdResponses("POST", "users");
+        int requests = requestsDuring("POST", "users", () -> {
+            browser.type("#user-name", "carl" + ENTER);
+            browser.click("#add-user button");
+        });
+        releaseResponses();
+        assertThat(requests).isOne();
+        awaitElement("#add-user:invalid button:not([aria-busy=true])");
+
+        browser.type("#user-name", "carl" + ENTER);
+        browser.awaitText("#add-user-error", "There is already a user named carl.");
+        browser.type("#user-name", "");
+    }
+
+    @Test
+    void anActionChangesNothingThatItDoesNotName() throws Exception {
+        aQuotaKeepsTheLimitsThatAreNotGiven();
+        aSoftLimitMustNotExceedTheHardOne();
+        everyNewTokenStaysOnTheScreen();
+        aTokenIsReplacedOnlyOnRequest();
+        unsavedEditsAreDiscardedOnlyOnRequest();
+    }
+
+    private static QuotaLimits limits(String path) {
+        return client.raw().sync().then(client.admin().quota(path)).block(SOON).limits();
+    }
+
+    private void aQuotaKeepsTheLimitsThatAreNotGiven() throws Exception {
+        set("/limited", "");
+        client.admin().setQuota("/limited", new QuotaLimits(5L, null, 7L, null)).block(SOON);
+        view("quotas");
+        browser.type("[name=path]", "/limited");
+        browser.type("[name=hardBytes]", "3KiB" + ENTER);
+        browser.awaitText("#quota-table", "of 3 KiB");
+        assertThat(limits("/limited")).isEqualTo(new QuotaLimits(5L, null, 7L, 3072L));
+
+        awaitElement("#set-quota:invalid button:not([aria-busy=true])");
+        press("Edit the quota of /limited");
+        client.admin().setQuota("/limited", new QuotaLimits(5L, null, 9L, 3072L)).block(SOON);
+        browser.type("[name=softCount]", ENTER);
+        awaitElement("#set-quota:invalid button:not([aria-busy=true])");
+        assertThat(limits("/limited")).isEqualTo(new QuotaLimits(null, null, 9L, 3072L));
+    }
+
+    private void aSoftLimitMustNotExceedTheHardOne() throws Exception {
+        set("/inverted", "");
+        view("quotas");
+        browser.type("[name=path]", "/inverted");
+        browser.type("[name=hardCount]", "10");
+        browser.type("[name=softCount]", "11" + ENTER);
+        browser.awaitText("#set-quota-error", "must not exceed the hard limit");
+        browser.run("document.getElementById('set-quota').reset()");
+    }
+
+    private static void askForToken(String user, String program) throws IOException, InterruptedException {
+        view("users");
+        press("New token for " + user);
+        browser.press(program + ENTER);
+    }
+
+    private void everyNewTokenStaysOnTheScreen() throws Exception {
+        command("users", "add", "--no-password", "dora");
+        askForToken("dora", "first");
+        browser.awaitText("#issued pre", "dora:");
+        String first = browser.text("#issued pre");
+        askForToken("dora", "second");
+        browser.awaitText("#user-table", "second");
+        await().untilAsserted(() -> assertThat(browser.text("#issued").lines())
+                .filteredOn(line -> line.startsWith("dora:"))
+                .hasSize(2)
+                .contains(first));
+        browser.click("#hide-token");
+        assertThat(wholePage()).doesNotContain(first);
+    }
+
+    private void aTokenIsReplacedOnlyOnRequest() throws Exception {
+        command("users", "add", "--no-password", "emil");
+        String token = command("users", "token", "emil", "backup").strip();
+        askForToken("emil", "backup");
+        browser.awaitText("#question-text", "emil already has a token for backup");
+        browser.click("#cancel");
+        clientOfShownPeer()
+                .authenticate("user", "emil:" + token)
+                .connect()
+                .flatMap(FluxkeeperClient::close)
+                .block(SOON);
+
+        press("Revoke backup of emil");
+        command("users", "token", "--remove", "emil", "backup");
+        confirm("Revoke the token backup");
+        browser.awaitText("#users-error", "nothing was revoked");
+    }
+
+    private void unsavedEditsAreDiscardedOnlyOnRequest() throws Exception {
+        String warning = "Your unsaved edits are discarded.";
+        set("/drafted", "first");
+        set("/drafted", "second");
+        open("/drafted");
+        edit("#value", "draft");
+        browser.upload("#file", Files.writeString(directory.resolve("drafted"), "uploaded"));
+        browser.awaitText("#question-text", warning);
+        browser.click("#cancel");
+        browser.click("#remove");
+        browser.awaitText("#question-text", warning);
+        browser.click("#cancel");
+        tab("history");
+        browser.awaitText("#revisions li:nth-child(2)", "first");
+        browser.click("#revisions li:nth-child(2) button");
+        confirm(warning);
+        awaitTyped("first");
+    }
+
+    @Test
+    void aLostResponseIsNotTakenForAnotherEvent() throws Exception {
+        anUnreadableZnodeIsNotShownAsDeleted();
+        aSaveWithoutAReplyIsRecognized();
+        anAclSaveWithoutAReplyIsRecognized();
+    }
+
+    private void anUnreadableZnodeIsNotShownAsDeleted() throws Exception {
+        set("/unreadable", "still here");
+        loseResponses("GET", "znode?");
+        try {
+            browser.run("location.hash = '#/znodes/unreadable'");
+            browser.awaitText("#news", "cannot be reached");
+            assertThat(browser.text("#gone")).isEmpty();
+        } finally {
+            releaseResponses();
+        }
+        awaitTyped("still here");
+    }
+
+    private void aSaveWithoutAReplyIsRecognized() throws Exception {
+        set("/unanswered", "old");
+        open("/unanswered");
+        loseResponses("PUT", "znode");
+        save("mine", 2);
+        releaseResponses();
+        assertThat(browser.text("#news") + browser.text("#error")).isEmpty();
+
+        edit("#value", "mine again");
+        loseResponses("", "znode?");
+        browser.click("#save");
+        browser.awaitText("#error", "may or may not have been applied");
+        await().until(() -> value("/unanswered").equals("mine again"));
+        edit("#value", "and more");
+        releaseResponses();
+        browser.awaitText("#version", "version 3");
+        assertThat(browser.text("#news") + browser.text("#error")).isEmpty();
+        browser.click("#save");
+        browser.awaitText("#version", "version 4");
+        assertThat(typed()).isEqualTo("and more");
+    }
+
+    private void anAclSaveWithoutAReplyIsRecognized() throws Exception {
+        set("/unanswered-acl", "");
+        open("/unanswered-acl");
+        tab("access");
+        browser.click("#acl [value=d]");
+        loseResponses("PUT", "acl");
+        browser.click("#acl-save");
+        browser.awaitText("#acl-error", "The peer");
+        releaseResponses();
+        browser.awaitText("#acl-summary", "world:anyone:crwa");
+        browser.click("#acl-save");
+        browser.awaitText("#acl-save:disabled", "Save");
+    }
+
+    @Test
+    void theViewsOfferWhatWorksAndNameWhoActs() throws Exception {
+        aNewChildGetsItsParents();
+        builtInZnodesOfferNoDelete();
+        aRefusalDoesNotNameTheInternalOperation();
+        aHoldersUserIsNamed();
+    }
+
+    private void aNewChildGetsItsParents() throws Exception {
+        set("/nest", "");
+        open("/nest");
+        browser.click("#new");
+        edit("#child-value", "egg");
+        browser.type("#child", "a/b/c" + ENTER);
+        browser.awaitText("#path", "/nest/a/b/c");
+        assertThat(value("/nest/a/b/c")).isEqualTo("egg");
+
+        browser.click("#new");
+        client.raw().delete("/nest/a/b/c").block(SOON);
+        browser.awaitText("#news", "has been deleted");
+        browser.type("#child", "d/e" + ENTER);
+        browser.awaitText("#create-error", "/nest/a/b/c does not exist");
+        browser.click("#create-cancel");
+    }
+
+    private void builtInZnodesOfferNoDelete() throws Exception {
+        for (String path : List.of("/", "/zookeeper", "/zookeeper/quota")) {
+            open(path);
+            assertThat(browser.text("#remove")).as(path).isEmpty();
+        }
+    }
+
+    private void aRefusalDoesNotNameTheInternalOperation() throws Exception {
+        set("/refused", "");
+        open("/refused");
+        browser.click("#remove");
+        browser.awaitText("#question-text", "Delete /refused?");
+        set("/refused/late", "");
+        browser.click("#agree");
+        browser.awaitText("#error", "cannot be deleted");
+        assertThat(browser.text("#error")).startsWith("/refused");
+    }
+
+    private void aHoldersUserIsNamed() throws Exception {
+        FluxkeeperClient holder = clientOfShownPeer()
+                .authenticate("user", "anna:" + annasToken)
+                .connect()
+                .block(SOON);
+        try {
+            DistributedLock.of(LockSpec.exclusive("/owned/lock")).acquire(holder).block(SOON);
+            browser.run("location.hash = '#/recipes/owned'");
+            browser.awaitText("[data-kind=lock]", "user:anna");
+        } finally {
+            holder.close().block(SOON);
+        }
+    }
+
     @Test
     @Order(Integer.MAX_VALUE - 2)
     void undoViewSaysThatARevertWasNotAnsweredAndRecoversWithThePeer() throws Exception {
@@ -1844,8 +2296,11 @@ class ConsoleIT {
         view("peers");
         browser.awaitText("#peer-table", "unreachable");
         browser.awaitText("#peer-table", "leading");
+        assertThat(browser.text("#peer-table").lines())
+                .anyMatch(row -> row.startsWith(leader.value() + "\t") && row.contains("unreachable"));
         browser.photograph(PICTURES.resolve("peers.png"));
         view("overview");
+        browser.awaitText("#members", "Peer " + leader.value());
         browser.awaitText("#verdict", "2 of 3 peers serving");
         browser.awaitText("#verdict", "Needs attention");
         browser.photograph(PICTURES.resolve("overview-degraded.png"));
