@@ -112,7 +112,9 @@ public final class Browser implements AutoCloseable {
         double x = box.get("x").asDouble() + box.get("width").asDouble() / 2;
         double y = box.get("y").asDouble() + box.get("height").asDouble() / 2;
         for (String type : List.of("mousePressed", "mouseReleased")) {
-            devTools("Input.dispatchMouseEvent", Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", 2));
+            devTools(
+                    "Input.dispatchMouseEvent",
+                    Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", 2));
         }
     }
 
@@ -120,7 +122,17 @@ public final class Browser implements AutoCloseable {
     public void repeatEnter() throws IOException, InterruptedException {
         devTools(
                 "Input.dispatchKeyEvent",
-                Map.of("type", "keyDown", "key", "Enter", "text", "\r", "windowsVirtualKeyCode", 13, "autoRepeat", true));
+                Map.of(
+                        "type",
+                        "keyDown",
+                        "key",
+                        "Enter",
+                        "text",
+                        "\r",
+                        "windowsVirtualKeyCode",
+                        13,
+                        "autoRepeat",
+                        true));
     }
 
     /** Replaces the field's content by typing. */

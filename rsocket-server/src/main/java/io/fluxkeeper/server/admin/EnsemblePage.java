@@ -39,8 +39,9 @@ public record EnsemblePage(MemberAddresses members, PeersByClient peers) impleme
                             .filter(Objects::nonNull)
                             .map(ServerReply.Status::zxid)
                             .reduce(Zxid.ZERO, Zxid::max);
-                    return AdminResponse.json(
-                            peers.stream().map(peer -> json(peer.getKey(), peer.getValue(), newest)).toList());
+                    return AdminResponse.json(peers.stream()
+                            .map(peer -> json(peer.getKey(), peer.getValue(), newest))
+                            .toList());
                 });
     }
 

@@ -67,9 +67,13 @@ public record RecipesPage(AdminQuery adminQuery, MemberAddresses members) implem
                         .map(recipe -> RecipeJson.of(recipe, locations))
                         .toList());
         Map<String, List<String>> identities = new TreeMap<>();
-        locations.found().forEach((session, location) -> identities.put(session.toString(), location.client().identities().stream()
-                .map(who -> who.scheme() + ":" + who.id())
-                .toList()));
+        locations
+                .found()
+                .forEach((session, location) -> identities.put(
+                        session.toString(),
+                        location.client().identities().stream()
+                                .map(who -> who.scheme() + ":" + who.id())
+                                .toList()));
         json.put("identities", identities);
         json.put("complete", report.cut() == null);
         json.put("stoppedBy", report.cut() == null ? null : report.cut().name().toLowerCase(Locale.ROOT));

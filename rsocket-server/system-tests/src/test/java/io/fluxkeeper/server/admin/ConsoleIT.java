@@ -1799,7 +1799,8 @@ class ConsoleIT {
     private static void open(String path) throws IOException, InterruptedException {
         client.raw().sync().block(SOON);
         browser.run("location.hash = arguments[0]", "#/znodes" + path);
-        await().until(() -> browser.text("#znode[data-state=exists]:not([inert]) #path").equals(path));
+        await().until(() ->
+                browser.text("#znode[data-state=exists]:not([inert]) #path").equals(path));
         tab("content");
     }
 
@@ -2035,7 +2036,9 @@ class ConsoleIT {
 
         awaitElement("#set-quota:invalid button:not([aria-busy=true])");
         press("Edit the quota of /limited");
-        client.admin().setQuota("/limited", new QuotaLimits(5L, null, 9L, 3072L)).block(SOON);
+        client.admin()
+                .setQuota("/limited", new QuotaLimits(5L, null, 9L, 3072L))
+                .block(SOON);
         browser.type("[name=softCount]", ENTER);
         awaitElement("#set-quota:invalid button:not([aria-busy=true])");
         assertThat(limits("/limited")).isEqualTo(new QuotaLimits(null, null, 9L, 3072L));
@@ -2214,7 +2217,9 @@ class ConsoleIT {
                 .connect()
                 .block(SOON);
         try {
-            DistributedLock.of(LockSpec.exclusive("/owned/lock")).acquire(holder).block(SOON);
+            DistributedLock.of(LockSpec.exclusive("/owned/lock"))
+                    .acquire(holder)
+                    .block(SOON);
             browser.run("location.hash = '#/recipes/owned'");
             browser.awaitText("[data-kind=lock]", "user:anna");
         } finally {
