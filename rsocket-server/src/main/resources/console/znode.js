@@ -7,6 +7,7 @@ import { confirmDialog } from "./dialog.js";
 import { Editor } from "./editor.js";
 import * as history from "./history.js";
 import * as holders from "./holders.js";
+import { move } from "./move.js";
 import { change, CONFLICT, ifUnchanged, NOT_FOUND } from "./peer.js";
 import { remove } from "./remove.js";
 import { openBeforeDeletion } from "./review.js";
@@ -35,6 +36,7 @@ let isStale = false; // whether the last read has failed
 export function start() {
   $("edit").addEventListener("submit", reporting("error", save));
   $("remove").addEventListener("click", reporting("error", removeShown));
+  $("move").addEventListener("click", reporting("error", moveShown));
   $("download").addEventListener("click", reporting("error", () => download(loaded.path)));
   $("upload").addEventListener("click", () => $("file").click());
   $("file").addEventListener("change", reporting("error", upload));
@@ -219,7 +221,7 @@ function fill(znode) {
   showNotice("");
   $("znode").dataset.state = "exists";
   $("gone").hidden = true;
-  $("remove").hidden = BUILT_IN.includes(znode.path);
+  $("move").hidden = $("remove").hidden = BUILT_IN.includes(znode.path);
   showPath(znode.path);
   editor.show(znode.path, forField(znode.text ?? hexDump(znode.bytes)), {
     readOnly: znode.text === null || !znode.whole || hasMixedLineEnds(znode.text),
@@ -368,6 +370,15 @@ async function restore(path, zxid) {
   if (await confirmDialog(`Set ${path} to this value?${editsWarning(isEdited())}`, "Restore", preview(value))
     && await mayReplace(known, decode(value, true) ?? "")) {
     await write(known, value);
+  }
+}
+
+async function moveShown() {
+  const { path } = loaded;
+  const to = await move(path, editsWarning(hasUnsavedEdits()));
+  if (to !== null && selectedPath === path) {
+    empty(path, "This znode has been moved.");
+    openZnode(to);
   }
 }
 

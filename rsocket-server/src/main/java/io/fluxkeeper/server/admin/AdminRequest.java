@@ -42,6 +42,7 @@ public final class AdminRequest {
         StringJoiner kept = new StringJoiner("&", "?", "").setEmptyValue("");
         for (String name : List.of(
                 "path",
+                "to",
                 "recursive",
                 "program",
                 "at",

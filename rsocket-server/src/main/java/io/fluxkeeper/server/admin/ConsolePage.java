@@ -65,6 +65,7 @@ public final class ConsolePage implements AdminEndpoint {
             "history",
             "holders",
             "load",
+            "move",
             "overview",
             "past",
             "pasttree",

@@ -25,6 +25,7 @@ import io.fluxkeeper.server.admin.LoadPage;
 import io.fluxkeeper.server.admin.LocalAdminClient;
 import io.fluxkeeper.server.admin.LocalPast;
 import io.fluxkeeper.server.admin.MemberAddresses;
+import io.fluxkeeper.server.admin.MovePage;
 import io.fluxkeeper.server.admin.PastPage;
 import io.fluxkeeper.server.admin.PeersByClient;
 import io.fluxkeeper.server.admin.PrometheusExporter;
@@ -162,6 +163,7 @@ final class AdminPort {
         pages.put("/count", new CountPage(adminQuery));
         pages.put("/znodes", new ZnodesPage(adminQuery));
         pages.put("/znode", new ZnodePage(adminQuery));
+        pages.put("/move", new MovePage(adminQuery));
         pages.put("/history", new HistoryPage(adminQuery));
         LocalPast past = new LocalPast(adminQuery);
         pages.put("/past", new PastPage(adminQuery, past));

@@ -210,7 +210,7 @@ class AdminPortTest {
         assertThat(get("/nothing").statusCode()).isEqualTo(404);
         assertThat(get("/nothing").body())
                 .contains(
-                        "/livez, /load, /metrics, /past, /quotas, /readyz, /recipes, /revert, /samples, /settings, /status, /users, /users/, /znode, /znodes");
+                        "/livez, /load, /metrics, /move, /past, /quotas, /readyz, /recipes, /revert, /samples, /settings, /status, /users, /users/, /znode, /znodes");
         HttpResponse<String> limit = get("/znodes?limit=0", "Authorization", operator);
         assertThat(limit.statusCode()).isEqualTo(400);
         assertThat(limit.body()).contains("limit must be a whole number from 1 to 100, not \\\"0\\\"");

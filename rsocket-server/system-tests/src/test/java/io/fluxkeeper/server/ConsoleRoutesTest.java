@@ -358,6 +358,12 @@ class ConsoleRoutesTest {
         "400, user name, POST, /users",
         "400, empty, PUT, /users/nobody",
         "404, does not exist, DELETE, /users/nobody",
+        "405, only POST, GET, /move?path=/a&to=/b",
+        "400, to is required, POST, /move?path=/a",
+        "400, must not contain each other, POST, /move?path=/a&to=/a/b",
+        "404, does not exist, POST, /move?path=/absent&to=/b",
+        "400, must not exceed, PUT, /quotas?path=/a&softBytes=2KiB&hardBytes=1KiB",
+        "400, at least one limit, POST, /quotas?path=/a&hardCount=none",
         "400, at least one limit, PUT, /quotas?path=/a",
         "400, cannot have a quota, PUT, /quotas?hardCount=1",
         "404, does not exist, PUT, /quotas?path=/absent&hardCount=1"

@@ -21,6 +21,7 @@ import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.Tasks;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.browser.Browser;
+import io.fluxkeeper.core.protocol.SubtreeMove;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclFormat;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -2171,6 +2172,7 @@ class ConsoleIT {
     @Test
     void theViewsOfferWhatWorksAndNameWhoActs() throws Exception {
         aNewChildGetsItsParents();
+        aSubtreeIsMovedWholeOrNotAtAll();
         builtInZnodesOfferNoDelete();
         aRefusalDoesNotNameTheInternalOperation();
         aHoldersUserIsNamed();
@@ -2193,10 +2195,40 @@ class ConsoleIT {
         browser.click("#create-cancel");
     }
 
+    private static void moveTo(String path) throws IOException, InterruptedException {
+        browser.click("#move");
+        browser.type("#field input", path + ENTER);
+    }
+
+    private void aSubtreeIsMovedWholeOrNotAtAll() throws Exception {
+        List<Acl> acl = AclFormat.parse("world:anyone:r");
+        createChildren("/moving", 2);
+        set("/moving/item-1", "cargo");
+        client.raw().setAcl("/moving/item-1", acl, -1).block(SOON);
+        open("/moving");
+        moveTo("/settings");
+        browser.awaitText("#error", "/settings exists already");
+        moveTo("/moved");
+        browser.awaitText("#done-text", "Moved /moving to /moved (3 znodes).");
+        browser.awaitText("#path", "/moved");
+        assertThat(childCount("/moved")).isEqualTo(2);
+        assertThat(value("/moved/item-1")).isEqualTo("cargo");
+        assertThat(client.raw().acl("/moved/item-1").block(SOON).acl()).isEqualTo(acl);
+
+        browser.click("#undo-change");
+        browser.awaitText("#znode:not([inert]) #path", "/moving");
+        createChildren("/moving/many", SubtreeMove.ZNODES_MAX);
+        open("/moving");
+        moveTo("/moved");
+        browser.awaitText("#error", "does not fit into one transaction");
+        assertThat(childCount("/moving")).isEqualTo(3);
+        assertThat(client.raw().exists("/moved").blockOptional(SOON)).isEmpty();
+    }
+
     private void builtInZnodesOfferNoDelete() throws Exception {
         for (String path : List.of("/", "/zookeeper", "/zookeeper/quota")) {
             open(path);
-            assertThat(browser.text("#remove")).as(path).isEmpty();
+            assertThat(browser.text("#remove") + browser.text("#move")).as(path).isEmpty();
         }
     }
 
