@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import reactor.core.publisher.Mono;
 
@@ -37,11 +38,11 @@ public record DeletionPage(LocalPast past) implements AdminEndpoint {
 
     private static AdminResponse response(ZnodePath path, PastEvent event) {
         String range = Deletion.of(event).toString();
-        String extended = PastJson.extendedRange(event);
-        if (extended == null) {
+        List<String> others = Deletion.otherStarts(event).stream().map(start -> start + "-" + event.last()).toList();
+        if (others.isEmpty()) {
             return AdminResponse.json(new Found(path.value(), PastJson.point(event.before()), event.count(), range));
         }
-        String error = "the deletion of " + path + " may have begun earlier; pick " + range + " or " + extended;
-        return AdminResponse.json(HttpResponseStatus.CONFLICT, new InDoubt(error, extended));
+        String error = "the start of the deletion of " + path + " is in doubt; pick " + range + " or " + String.join(" or ", others);
+        return AdminResponse.json(HttpResponseStatus.CONFLICT, new InDoubt(error, others.getLast()));
     }
 }

@@ -67,9 +67,13 @@ final class PastJson {
         return json;
     }
 
-    /** The range of a deletion with the earlier ones that may belong to it; null if its start is not in doubt. */
+    /** The range of a deletion with the earlier ones that may belong to it; null if there are none. */
     static @Nullable String extendedRange(PastEvent event) {
-        return event.earliest() == null ? null : event.earliest() + "-" + event.last();
+        return Deletion.otherStarts(event).reversed().stream()
+                .filter(event.first()::isAfter)
+                .map(start -> start + "-" + event.last())
+                .findFirst()
+                .orElse(null);
     }
 
     /** @param compared whether the entry was read with its changes, and so describes the current znode too */

@@ -90,16 +90,7 @@ public record QuotasPage(AdminQuery adminQuery, LocalAdminClient client) impleme
         if (limits.equals(QuotaLimits.NONE)) {
             throw new AdminRequestException("a quota must have at least one limit");
         }
-        requireOrder("znodes", limits.softCount(), limits.hardCount());
-        requireOrder("bytes", limits.softBytes(), limits.hardBytes());
-        return limits;
-    }
-
-    private static void requireOrder(String unit, @Nullable Long soft, @Nullable Long hard) {
-        if (soft != null && QuotaLimits.isAbove(soft, hard)) {
-            throw new AdminRequestException(
-                    "the soft limit of " + soft + " " + unit + " must not exceed the hard limit of " + hard);
-        }
+        return AdminRequestException.validated(limits::requireOrdered);
     }
 
     private static @Nullable Long limit(AdminRequest query, String name, @Nullable Long before) {

@@ -104,4 +104,22 @@ public record QuotaLimits(
     private static long orNone(@Nullable Long limit) {
         return limit == null ? -1 : limit;
     }
+
+    /**
+     * Returns these limits, for a tool that is about to set them.
+     *
+     * @throws IllegalArgumentException if a soft limit exceeds the hard one, so that it would never warn
+     */
+    public QuotaLimits requireOrdered() {
+        requireOrdered("znodes", softCount, hardCount);
+        requireOrdered("bytes", softBytes, hardBytes);
+        return this;
+    }
+
+    private static void requireOrdered(String unit, @Nullable Long soft, @Nullable Long hard) {
+        if (soft != null && isAbove(soft, hard)) {
+            throw new IllegalArgumentException(
+                    "the soft limit of " + soft + " " + unit + " must not exceed the hard limit of " + hard);
+        }
+    }
 }

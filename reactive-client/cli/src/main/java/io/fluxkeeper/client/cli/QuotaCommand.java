@@ -2,6 +2,7 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Quota;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaUse;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -101,8 +102,11 @@ final class QuotaCommand extends ServiceCommand {
             FluxkeeperClient client = service.forWrites();
             QuotaLimits before = service.await(
                     client.admin().quota(path.value()).map(Quota::limits).defaultIfEmpty(QuotaLimits.NONE));
-            service.awaitWrite(
-                    client.admin().setQuota(path.value(), limits.in(before)).thenReturn(path));
+            try {
+                service.awaitDone(client.admin().setQuota(path.value(), limits.in(before).requireOrdered()));
+            } catch (IllegalArgumentException wrong) {
+                throw Failures.refused(ErrorCode.BAD_ARGUMENTS, path, String.valueOf(wrong.getMessage()));
+            }
         }
         Quota quota = service.awaitNullable(service.forReads().admin().quota(path.value()));
         if (quota == null) {

@@ -68,6 +68,7 @@ class ExitCodesTest {
             import --acl -                        | {"path":"/$/n","data":"9"} | get /$/n             | 9          | -+-+-
             setacl /$/z world:anyone:r            |                            | getacl /$/z          | anyone:r   | ---++
             quota --znodes=77 /$/a                |                            | quota /$/a           | 77         | ---++
+            quota --soft-znodes=100 /$            |                            |                      |            | -----
             quota --delete /$                     |                            | ls /zookeeper/quota  | !$         | ---+-
             revert --yes --undelete /$/gone       |                            | get /$/gone          | 4          | ---++
             revert --undelete /$/gone             |                            |                      |            | -----
