@@ -53,6 +53,8 @@ record Move(RawClient client, ZnodePath from, ZnodePath to) {
     private Mono<List<String>> childrenOf(String path, ServerReply.Data value) {
         return value.stat().numChildren() == 0
                 ? Mono.just(List.of())
-                : client.childNames(ChildrenSpec.of(path)).take(SubtreeMove.ZNODES_MAX).collectList();
+                : client.childNames(ChildrenSpec.of(path))
+                        .take(SubtreeMove.ZNODES_MAX)
+                        .collectList();
     }
 }

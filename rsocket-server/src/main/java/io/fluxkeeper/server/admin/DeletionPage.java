@@ -38,11 +38,14 @@ public record DeletionPage(LocalPast past) implements AdminEndpoint {
 
     private static AdminResponse response(ZnodePath path, PastEvent event) {
         String range = Deletion.of(event).toString();
-        List<String> others = Deletion.otherStarts(event).stream().map(start -> start + "-" + event.last()).toList();
+        List<String> others = Deletion.otherStarts(event).stream()
+                .map(start -> start + "-" + event.last())
+                .toList();
         if (others.isEmpty()) {
             return AdminResponse.json(new Found(path.value(), PastJson.point(event.before()), event.count(), range));
         }
-        String error = "the start of the deletion of " + path + " is in doubt; pick " + range + " or " + String.join(" or ", others);
+        String error = "the start of the deletion of " + path + " is in doubt; pick " + range + " or "
+                + String.join(" or ", others);
         return AdminResponse.json(HttpResponseStatus.CONFLICT, new InDoubt(error, others.getLast()));
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastEvent;

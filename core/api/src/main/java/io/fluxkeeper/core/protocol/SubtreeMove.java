@@ -64,27 +64,33 @@ public final class SubtreeMove {
             return refusal(ErrorCode.BAD_ARGUMENTS, znode, znode + " is ephemeral; stop the client that owns it first");
         }
         if (Acls.isMasked(acl)) {
-            return refusal(ErrorCode.NO_AUTH, znode, "moving the password hashes in the ACL of " + znode + " needs ADMIN");
+            return refusal(
+                    ErrorCode.NO_AUTH, znode, "moving the password hashes in the ACL of " + znode + " needs ADMIN");
         }
-        ZnodePath target = ZnodePath.of(to.value() + znode.value().substring(from.value().length()));
+        ZnodePath target =
+                ZnodePath.of(to.value() + znode.value().substring(from.value().length()));
         List<Operation> counter = counter(target, value.stat(), acl);
         List<Acl> initialAcl = counter.size() < 2
                 ? acl
-                : Stream.concat(acl.stream(), Stream.of(new Acl(Acl.ADMIN, Acl.OPEN.identity()))).toList();
+                : Stream.concat(acl.stream(), Stream.of(new Acl(Acl.ADMIN, Acl.OPEN.identity())))
+                        .toList();
         CreateMode mode = access.container() ? CreateMode.CONTAINER : CreateMode.PERSISTENT;
-        conditions.add(new Condition.Unchanged(znode, value.stat().mzxid(), access.stat().aversion()));
+        conditions.add(new Condition.Unchanged(
+                znode, value.stat().mzxid(), access.stat().aversion()));
         deletes.add(new Operation.Delete(znode, Operation.ANY_VERSION));
         creates.add(new Operation.Create(
                 target.value(), value.data(), mode, initialAcl, access.ttlMillis(), Set.of(CreateOption.RESTORED_ACL)));
         counters.addAll(counter);
         children.forEach(name -> unread.add(znode.child(name)));
-        List<Operation> added = Stream.concat(Stream.of(deletes.getLast(), creates.getLast()), counter.stream()).toList();
+        List<Operation> added = Stream.concat(Stream.of(deletes.getLast(), creates.getLast()), counter.stream())
+                .toList();
         return packer.add(List.of(conditions.getLast()), added, 0) || znodes() + unread.size() > ZNODES_MAX
                 ? refusal(
                         ErrorCode.BAD_ARGUMENTS,
                         from,
                         from + " does not fit into one transaction, which moves up to " + ZNODES_MAX + " znodes and "
-                                + (TransactionPacker.BYTES_MAX >> 10) + " KiB; stop its writers, copy it, and then delete it")
+                                + (TransactionPacker.BYTES_MAX >> 10)
+                                + " KiB; stop its writers, copy it, and then delete it")
                 : null;
     }
 
@@ -117,6 +123,8 @@ public final class SubtreeMove {
 
     /** The deletes come first, so that a quota which covers both places need not have room for both. */
     public List<Operation> operations() {
-        return Stream.of(deletes.reversed(), creates, counters).flatMap(List::stream).toList();
+        return Stream.of(deletes.reversed(), creates, counters)
+                .flatMap(List::stream)
+                .toList();
     }
 }

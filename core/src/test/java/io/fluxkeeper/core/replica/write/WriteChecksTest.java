@@ -45,8 +45,8 @@ class WriteChecksTest {
     @Test
     void theOptionOfARestoredAclIsNotLogged() {
         List<Acl> acl = List.of(new Acl(Acl.READ, Identity.ANYONE));
-        Operation restored = new Operation.Create(
-                "/a", null, CreateMode.PERSISTENT, acl, null, Set.of(CreateOption.RESTORED_ACL));
+        Operation restored =
+                new Operation.Create("/a", null, CreateMode.PERSISTENT, acl, null, Set.of(CreateOption.RESTORED_ACL));
 
         assertThat(checks(new StateHarness()).resolved(List.of(restored)))
                 .containsExactly(new Operation.Create("/a", null, CreateMode.PERSISTENT, acl));

@@ -156,10 +156,15 @@ final class CopyCommand extends ServiceCommand {
         }
         PointInTime point = at.point();
         if (!recursive && !only && hasChildren(source, service, point)) {
-            environment().console().printError("NOT_EMPTY: " + from + " has children; pass -r to copy them too, or --only to leave them out");
+            environment()
+                    .console()
+                    .printError("NOT_EMPTY: " + from
+                            + " has children; pass -r to copy them too, or --only to leave them out");
             return Cli.REFUSED;
         }
-        if (exists && !yes && !DeleteForecast.of(to, other, environment().console()).permits(to, other, environment())) {
+        if (exists
+                && !yes
+                && !DeleteForecast.of(to, other, environment().console()).permits(to, other, environment())) {
             return Cli.REFUSED;
         }
         if (point == null) {
@@ -206,11 +211,18 @@ final class CopyCommand extends ServiceCommand {
         return other.awaitNullable(target.raw().exists(to.value())) != null;
     }
 
-    private boolean hasChildren(FluxkeeperClient source, BlockingClient service, @Nullable PointInTime point) throws InterruptedException {
+    private boolean hasChildren(FluxkeeperClient source, BlockingClient service, @Nullable PointInTime point)
+            throws InterruptedException {
         return service.await(
                 point == null
-                        ? source.raw().exists(from.value()).filter(stat -> stat.numChildren() > 0).hasElement()
-                        : source.asOf(point).entries(from.value(), 1, false).skip(1).hasElements());
+                        ? source.raw()
+                                .exists(from.value())
+                                .filter(stat -> stat.numChildren() > 0)
+                                .hasElement()
+                        : source.asOf(point)
+                                .entries(from.value(), 1, false)
+                                .skip(1)
+                                .hasElements());
     }
 
     /** Fails if any source znode is unreadable, because the copy would silently omit it. */

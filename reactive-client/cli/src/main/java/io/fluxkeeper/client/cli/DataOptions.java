@@ -63,12 +63,15 @@ class DataOptions {
         if (typed.equals(STANDARD_INPUT) && environment.hasInput()) {
             byte[] piped = standardInput(environment);
             if (piped.length == 0) { // usually the program before the pipe has failed
-                throw usageError("standard input is empty; use '--file -' to store empty data, or pipe in a dash to store one");
+                throw usageError(
+                        "standard input is empty; use '--file -' to store empty data, or pipe in a dash to store one");
             }
             return piped;
         }
         if (typed.equals(STANDARD_INPUT)) {
-            environment.console().printError("a literal '-' is stored, because 'fluxkeeper shell' uses standard input for commands");
+            environment
+                    .console()
+                    .printError("a literal '-' is stored, because 'fluxkeeper shell' uses standard input for commands");
         }
         warnIfFileReference(typed, environment.console());
         return typed.getBytes(StandardCharsets.UTF_8);

@@ -1,13 +1,9 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NotEmptyException;
-import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.past.Deletion;
-import io.fluxkeeper.client.past.UndoForecast;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
@@ -16,7 +12,6 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;

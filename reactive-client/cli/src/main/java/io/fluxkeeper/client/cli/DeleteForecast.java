@@ -33,7 +33,8 @@ enum DeleteForecast {
     }
 
     /** Returns whether the delete may go ahead without {@code --yes}. On a terminal, the user can agree to a permanent one. */
-    boolean permits(ZnodePath path, BlockingClient service, CommandEnvironment environment) throws InterruptedException {
+    boolean permits(ZnodePath path, BlockingClient service, CommandEnvironment environment)
+            throws InterruptedException {
         if (this != AT_RISK || fitsNow(path, service)) {
             return true;
         }
@@ -41,7 +42,9 @@ enum DeleteForecast {
         if (prompt != null && prompt.confirm("Delete " + path + "?")) {
             return true;
         }
-        environment.console().printError("nothing was deleted" + (prompt == null ? "; without a terminal, confirm with --yes" : ""));
+        environment
+                .console()
+                .printError("nothing was deleted" + (prompt == null ? "; without a terminal, confirm with --yes" : ""));
         return false;
     }
 

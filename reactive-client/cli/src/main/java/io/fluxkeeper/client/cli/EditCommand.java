@@ -35,7 +35,8 @@ final class EditCommand extends ServiceCommand {
             order = 1,
             paramLabel = "COMMAND",
             defaultValue = "${env:VISUAL:-${env:EDITOR:-}}",
-            description = "The editor, with any options. Default: the environment variable VISUAL or EDITOR, or else vi")
+            description =
+                    "The editor, with any options. Default: the environment variable VISUAL or EDITOR, or else vi")
     private String editor = "";
 
     @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode to edit.")
@@ -68,14 +69,18 @@ final class EditCommand extends ServiceCommand {
         }
     }
 
-    private void edit(Path file, byte[] original, Stat read, BlockingClient service) throws IOException, InterruptedException {
+    private void edit(Path file, byte[] original, Stat read, BlockingClient service)
+            throws IOException, InterruptedException {
         String program = editor.isBlank() ? (WINDOWS ? "notepad" : "vi") : editor;
         List<String> command = WINDOWS
                 ? List.of("cmd", "/s", "/c", "\"" + program + " \"" + file + "\"\"")
                 : List.of("sh", "-c", program + " \"$1\"", "sh", file.toString());
         int code = new ProcessBuilder(command).inheritIO().start().waitFor();
         if (code != 0) {
-            throw Failures.refused(ErrorCode.BAD_ARGUMENTS, path, "nothing was written to " + path + ": the editor exited with " + code);
+            throw Failures.refused(
+                    ErrorCode.BAD_ARGUMENTS,
+                    path,
+                    "nothing was written to " + path + ": the editor exited with " + code);
         }
         byte[] saved = Files.readAllBytes(file);
         // Most editors end the last line, which would turn the number 500 into another value.
@@ -88,15 +93,23 @@ final class EditCommand extends ServiceCommand {
         FluxkeeperClient client = service.forWrites();
         ServerReply.Chosen reply = service.awaitWrite(client.raw()
                 .when(
-                        List.of(Condition.czxid(path.value(), read.czxid()), Condition.version(path.value(), read.version())),
+                        List.of(
+                                Condition.czxid(path.value(), read.czxid()),
+                                Condition.version(path.value(), read.version())),
                         List.of(new Operation.SetData(path, edited, Operation.ANY_VERSION)),
                         List.of()));
         if (!reply.held()) {
-            throw Failures.refused(ErrorCode.BAD_VERSION, path, "nothing was written: " + path + " was changed or deleted while you edited it");
+            throw Failures.refused(
+                    ErrorCode.BAD_VERSION,
+                    path,
+                    "nothing was written: " + path + " was changed or deleted while you edited it");
         }
         Stat stat = ((OperationResult.DataSet) reply.results().getFirst()).stat();
         print(
                 () -> "version " + stat.version(),
-                () -> new JsonLine().put("path", path.value()).put("zxid", reply.zxid().toString()).putStat(stat));
+                () -> new JsonLine()
+                        .put("path", path.value())
+                        .put("zxid", reply.zxid().toString())
+                        .putStat(stat));
     }
 }

@@ -82,8 +82,11 @@ final class EnsembleCommand extends ServiceCommand {
         try {
             changes.keySet().forEach(PeerId::new); // rejects an invalid id
             if (!change.unknown().isEmpty()) {
-                environment().console().printError("nothing was changed: peer " + change.unknown().getFirst()
-                        + " is not a member; 'fluxkeeper ensemble' lists the members");
+                environment()
+                        .console()
+                        .printError(
+                                "nothing was changed: peer " + change.unknown().getFirst()
+                                        + " is not a member; 'fluxkeeper ensemble' lists the members");
                 return Cli.REFUSED;
             }
             written = service.awaitWrite(write);

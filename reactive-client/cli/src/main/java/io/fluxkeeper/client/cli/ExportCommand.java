@@ -39,7 +39,9 @@ final class ExportCommand extends ServiceCommand {
     @SuppressWarnings("UnusedVariable")
     private boolean withAcl;
 
-    @Option(names = "--strict", description = "Fail unless everything can be read. This is the default, and overrides --partial.")
+    @Option(
+            names = "--strict",
+            description = "Fail unless everything can be read. This is the default, and overrides --partial.")
     private boolean strict;
 
     @Option(names = "--partial", description = "Export what can be read, and name the rest on standard error.")
@@ -85,7 +87,8 @@ final class ExportCommand extends ServiceCommand {
             if (reportOmissions(client) && (strict || !partial)) {
                 environment()
                         .console()
-                        .printError("nothing was exported, because the export would be incomplete; --partial exports the rest");
+                        .printError(
+                                "nothing was exported, because the export would be incomplete; --partial exports the rest");
                 return Cli.REFUSED;
             }
             if (anyClosed) {

@@ -48,7 +48,10 @@ final class FindCommand extends ServiceCommand {
             description = "The data was last written at or before this point.")
     private @Nullable PastPoint older;
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The root of the subtree.")
+    @Parameters(
+            paramLabel = "PATH",
+            converter = Arguments.PathConverter.class,
+            description = "The root of the subtree.")
     private ZnodePath path = ZnodePath.ROOT;
 
     private int code = Cli.OK;
@@ -65,7 +68,9 @@ final class FindCommand extends ServiceCommand {
                 environment().console().printError("NO_AUTH: " + znode + " and everything below it was not searched");
                 code = Cli.REFUSED;
             } else if (named.test(znode.name()) && hasAge(stat) && hasContent(client, znode, stat, listed)) {
-                print(znode::value, () -> new JsonLine().put("path", znode.value()).putStat(stat));
+                print(
+                        znode::value,
+                        () -> new JsonLine().put("path", znode.value()).putStat(stat));
             }
         };
         ServerReply.Data top = service.await(client.raw().get(path.value()));
@@ -88,7 +93,9 @@ final class FindCommand extends ServiceCommand {
 
     private static boolean isAfter(Stat stat, PointInTime point) {
         Zxid zxid = point.zxid();
-        return zxid == null ? stat.mtime() > Objects.requireNonNull(point.timeMillis()) : stat.mzxid().isAfter(zxid);
+        return zxid == null
+                ? stat.mtime() > Objects.requireNonNull(point.timeMillis())
+                : stat.mzxid().isAfter(zxid);
     }
 
     /** A listing leaves out a value that is too large for it. */
@@ -98,7 +105,11 @@ final class FindCommand extends ServiceCommand {
         }
         byte[] data = listed != null || stat.dataLength() == 0
                 ? listed
-                : client.raw().get(znode.value()).onErrorComplete(NoNodeException.class).mapNotNull(ServerReply.Data::data).block();
+                : client.raw()
+                        .get(znode.value())
+                        .onErrorComplete(NoNodeException.class)
+                        .mapNotNull(ServerReply.Data::data)
+                        .block();
         return data != null && new String(data, StandardCharsets.UTF_8).contains(content);
     }
 }

@@ -34,7 +34,9 @@ record MembershipChange(ServerReply.Members before, Map<Integer, String> changes
     /** The peers that were to be removed, but are no members. After an unsafe recovery, a sole member no longer lists the lost ones. */
     List<Integer> unknown() {
         return changes.keySet().stream()
-                .filter(id -> removes(id) && !removed().contains(id) && before.members().size() > 1)
+                .filter(id -> removes(id)
+                        && !removed().contains(id)
+                        && before.members().size() > 1)
                 .toList();
     }
 

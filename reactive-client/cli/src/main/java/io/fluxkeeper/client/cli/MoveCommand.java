@@ -13,7 +13,11 @@ import picocli.CommandLine.Parameters;
             ""
         })
 final class MoveCommand extends ServiceCommand {
-    @Parameters(index = "0", paramLabel = "FROM", converter = Arguments.PathConverter.class, description = "The znode to move.")
+    @Parameters(
+            index = "0",
+            paramLabel = "FROM",
+            converter = Arguments.PathConverter.class,
+            description = "The znode to move.")
     private ZnodePath from = ZnodePath.ROOT;
 
     @Parameters(
@@ -28,7 +32,10 @@ final class MoveCommand extends ServiceCommand {
         int moved = service.awaitWrite(service.forWrites().at(from.value()).moveTo(to.value()));
         print(
                 () -> OutputFormat.znodes(moved) + " moved",
-                () -> new JsonLine().put("from", from.value()).put("to", to.value()).put("moved", moved));
+                () -> new JsonLine()
+                        .put("from", from.value())
+                        .put("to", to.value())
+                        .put("moved", moved));
         return Cli.OK;
     }
 }

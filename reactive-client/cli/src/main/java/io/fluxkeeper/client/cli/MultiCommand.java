@@ -105,7 +105,10 @@ final class MultiCommand extends ServiceCommand {
                         .put("zxid", chosen.zxid().toString()));
         chosen.results().forEach(result -> print(result, chosen.zxid()));
         if (!chosen.held() && instructions.otherwise() == null) {
-            environment().console().printError("nothing was applied, because a condition is false; add \"otherwise\": [] to accept that");
+            environment()
+                    .console()
+                    .printError(
+                            "nothing was applied, because a condition is false; add \"otherwise\": [] to accept that");
             return Cli.REFUSED;
         }
         return Cli.OK;

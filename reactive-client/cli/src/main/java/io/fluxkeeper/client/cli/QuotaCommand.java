@@ -103,7 +103,8 @@ final class QuotaCommand extends ServiceCommand {
             QuotaLimits before = service.await(
                     client.admin().quota(path.value()).map(Quota::limits).defaultIfEmpty(QuotaLimits.NONE));
             try {
-                service.awaitDone(client.admin().setQuota(path.value(), limits.in(before).requireOrdered()));
+                service.awaitDone(
+                        client.admin().setQuota(path.value(), limits.in(before).requireOrdered()));
             } catch (IllegalArgumentException wrong) {
                 throw Failures.refused(ErrorCode.BAD_ARGUMENTS, path, String.valueOf(wrong.getMessage()));
             }

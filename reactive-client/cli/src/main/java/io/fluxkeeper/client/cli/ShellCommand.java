@@ -43,7 +43,9 @@ final class ShellCommand extends ServiceCommand {
             description = "Stop at the first command that fails, also on a terminal.")
     private boolean stopOnError;
 
-    @Option(names = {"-k", "--keep-going"}, description = "Run the rest of a script after an error, and then exit with the first error's code.")
+    @Option(
+            names = {"-k", "--keep-going"},
+            description = "Run the rest of a script after an error, and then exit with the first error's code.")
     private boolean keepGoing;
 
     @Override

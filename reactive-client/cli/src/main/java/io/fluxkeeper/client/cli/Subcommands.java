@@ -39,7 +39,9 @@ final class Subcommands {
     }
 
     private static List<Class<?>> all(CommandSpec root) {
-        return CommandList.TYPES.stream().filter(type -> isAvailable(root, type)).toList();
+        return CommandList.TYPES.stream()
+                .filter(type -> isAvailable(root, type))
+                .toList();
     }
 
     private static boolean isAvailable(CommandSpec root, Class<?> type) {

@@ -63,7 +63,10 @@ final class UsersCommand extends ServiceCommand {
             description = "If the program already has a token, revoke that one. Only for 'users token'.")
     private boolean replace;
 
-    @Option(names = "--no-replace", order = 3, description = "Fail if the program already has a token. This is the default.")
+    @Option(
+            names = "--no-replace",
+            order = 3,
+            description = "Fail if the program already has a token. This is the default.")
     private boolean noReplace;
 
     @Parameters(
@@ -150,7 +153,8 @@ final class UsersCommand extends ServiceCommand {
     private void issueToken(String name, String program, BlockingClient service) throws InterruptedException {
         UserAccounts.IssuedToken issued;
         try {
-            issued = service.awaitWrite(service.forWrites().admin().users().issueToken(name, program, replace && !noReplace));
+            issued = service.awaitWrite(
+                    service.forWrites().admin().users().issueToken(name, program, replace && !noReplace));
         } catch (NodeExistsException inUse) {
             environment().console().printError("to revoke the existing token and print a new one, pass --replace");
             throw inUse;

@@ -750,7 +750,8 @@ class CommandsIT {
         assertThat(CliResult.withInput(script, atPeer("shell")).code()).isEqualTo(Cli.USAGE);
         assertThat(peer.received(ClientRequest.Create.class)).isEmpty();
 
-        assertThat(CliResult.withInput(script, atPeer("shell", "--keep-going")).code()).isEqualTo(Cli.USAGE);
+        assertThat(CliResult.withInput(script, atPeer("shell", "--keep-going")).code())
+                .isEqualTo(Cli.USAGE);
         assertThat(peer.received(ClientRequest.Create.class)).hasSize(1);
     }
 

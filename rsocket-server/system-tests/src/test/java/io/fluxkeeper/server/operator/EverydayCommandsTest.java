@@ -153,7 +153,8 @@ class EverydayCommandsTest {
                 words=(fluxkeeper get '/a\\ b') CURRENT=3 PREFIX='/a\\ b'
                 _fluxkeeper
                 """;
-        assertThat(Launcher.command("zsh", "-fc", script).run().output().lines()).containsExactly("/a b", "/a b $c");
+        assertThat(Launcher.command("zsh", "-fc", script).run().output().lines())
+                .containsExactly("/a b", "/a b $c");
     }
 
     @Test

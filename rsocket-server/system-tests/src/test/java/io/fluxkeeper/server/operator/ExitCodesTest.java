@@ -100,7 +100,10 @@ class ExitCodesTest {
         for (int i = 0; i < trials.size(); i++) {
             Trial trial = trials.get(i);
 
-            Run run = run(trial.command().replace("$", trial.name()), trial.input().replace("$", trial.name()), trial.permitted());
+            Run run = run(
+                    trial.command().replace("$", trial.name()),
+                    trial.input().replace("$", trial.name()),
+                    trial.permitted());
 
             assertThat(run.code() == 0).as("%s: %s", trial, run).isEqualTo(successes.charAt(i) == '+');
             String after = state(name);
@@ -120,7 +123,14 @@ class ExitCodesTest {
         for (String token : List.of("web", "web-" + name)) {
             admin.admin().users().addToken(name, token).block(SOON);
         }
-        Stream.of("create --acl=user:$:cdrwa /$", "put /$/a 1", "put /$/a/b 2", "put /$/z 3", "put /$/gone 4", "delete /$/gone", "quota --znodes=99 /$")
+        Stream.of(
+                        "create --acl=user:$:cdrwa /$",
+                        "put /$/a 1",
+                        "put /$/a/b 2",
+                        "put /$/z 3",
+                        "put /$/gone 4",
+                        "delete /$/gone",
+                        "quota --znodes=99 /$")
                 .forEach(command -> ok(command.replace("$", name)));
     }
 
@@ -143,7 +153,8 @@ class ExitCodesTest {
 
     /** A tilde stands for a space within an argument. */
     private static Run run(String command, String input, boolean asOperator) {
-        Stream<String> login = asOperator ? Stream.of("--token-file=" + directory.resolve("operator.token")) : Stream.of();
+        Stream<String> login =
+                asOperator ? Stream.of("--token-file=" + directory.resolve("operator.token")) : Stream.of();
         Stream<String> words = Stream.of(command.split(" ", -1)).map(word -> word.replace('~', ' '));
         return cli.withInput(input, Stream.concat(login, words).toArray(String[]::new));
     }

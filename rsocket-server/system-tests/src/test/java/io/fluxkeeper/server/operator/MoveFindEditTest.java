@@ -88,7 +88,8 @@ class MoveFindEditTest {
         ok("put /whole/from x");
         client.raw()
                 .multi(IntStream.range(0, SubtreeMove.ZNODES_MAX)
-                        .<Operation>mapToObj(i -> new Operation.Create("/whole/from/" + i, null, CreateMode.PERSISTENT, null))
+                        .<Operation>mapToObj(
+                                i -> new Operation.Create("/whole/from/" + i, null, CreateMode.PERSISTENT, null))
                         .toList())
                 .block(SOON);
         assertThat(refused("mv /whole/from /whole/to")).contains("does not fit into one transaction");
@@ -101,10 +102,15 @@ class MoveFindEditTest {
         client.raw().create("/whole/few", null).block(SOON);
         client.raw()
                 .multi(IntStream.range(1, SubtreeMove.ZNODES_MAX)
-                        .<Operation>mapToObj(i -> new Operation.Create("/whole/few/" + i, null, CreateMode.PERSISTENT, null))
+                        .<Operation>mapToObj(
+                                i -> new Operation.Create("/whole/few/" + i, null, CreateMode.PERSISTENT, null))
                         .toList())
                 .block(SOON);
-        assertThat(peer.lastingClient(builder -> builder.root("/whole")).at("/few").moveTo("/to").block(SOON)).isEqualTo(SubtreeMove.ZNODES_MAX);
+        assertThat(peer.lastingClient(builder -> builder.root("/whole"))
+                        .at("/few")
+                        .moveTo("/to")
+                        .block(SOON))
+                .isEqualTo(SubtreeMove.ZNODES_MAX);
         assertThat(peer.children("/whole")).containsExactly("from", "group", "to");
     }
 
@@ -114,7 +120,9 @@ class MoveFindEditTest {
         SubtreeMove move = new SubtreeMove(ZnodePath.of("/raced/from"), ZnodePath.of("/raced/to"));
         client.raw().sync().block(SOON);
         ServerReply.Refused obstacle = move.add(
-                client.raw().get("/raced/from").block(SOON), client.raw().acl("/raced/from").block(SOON), List.of());
+                client.raw().get("/raced/from").block(SOON),
+                client.raw().acl("/raced/from").block(SOON),
+                List.of());
         assertThat(obstacle).isNull();
         var send = client.raw().when(move.conditions(), move.operations(), List.of());
 
@@ -136,10 +144,12 @@ class MoveFindEditTest {
 
         assertThat(ok("find /search --name limit").lines()).containsExactly("/search/Rate-Limit");
         assertThat(ok("find /search --name *.json").lines()).containsExactly("/search/app/a.json");
-        assertThat(ok("find /search --contains db1").lines()).containsExactlyInAnyOrder("/search/app/a.json", "/search/large");
+        assertThat(ok("find /search --contains db1").lines())
+                .containsExactlyInAnyOrder("/search/app/a.json", "/search/large");
         assertThat(ok("find /search/app --newer 1h").lines()).hasSize(3);
         assertThat(ok("find /search --older 1h")).isEmpty();
-        assertThat(ok("find /search --newer 1h --name json --contains db2").lines()).containsExactly("/search/app/a.json.old");
+        assertThat(ok("find /search --newer 1h --name json --contains db2").lines())
+                .containsExactly("/search/app/a.json.old");
 
         ok("create --acl ip:10.0.0.1:cdrwa /search/closed db1");
         assertThat(refused("find /search --contains db1")).contains("/search/closed", "not searched");
@@ -151,7 +161,8 @@ class MoveFindEditTest {
 
         assertThat(cli.run("edit", "--editor", "echo 600 >", "/edited").code()).isZero();
         assertThat(ok("get --raw /edited")).isEqualTo("600");
-        assertThat(cli.run("edit", "--editor", "! echo 700 >", "/edited").code()).isOne();
+        assertThat(cli.run("edit", "--editor", "! echo 700 >", "/edited").code())
+                .isOne();
         assertThat(ok("get --raw /edited")).isEqualTo("600");
     }
 
@@ -161,7 +172,8 @@ class MoveFindEditTest {
         Path opened = directory.resolve("opened");
         Path saved = directory.resolve("saved");
         String editor = "touch '%s'; until [ -e '%s' ]; do sleep 0.05; done; echo mine >".formatted(opened, saved);
-        CompletableFuture<Run> editing = CompletableFuture.supplyAsync(() -> cli.run("edit", "--editor", editor, "/contested"));
+        CompletableFuture<Run> editing =
+                CompletableFuture.supplyAsync(() -> cli.run("edit", "--editor", editor, "/contested"));
         try {
             await().until(() -> Files.exists(opened));
             ok("delete /contested");
