@@ -153,7 +153,7 @@ class AdminPortUsersTest {
         String token = operator.admin().users().addToken("anna", "cli").block(SOON);
 
         CommandLines.Run run = new CommandLines(server.clientAddress().toString())
-                .run("--auth", "user:anna:" + token, "users", "token", "anna", "cli");
+                .run("--auth", "user:anna:" + token, "users", "token", "--replace", "anna", "cli");
 
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(as("anna:" + run.out().strip()).statusCode()).isEqualTo(200);

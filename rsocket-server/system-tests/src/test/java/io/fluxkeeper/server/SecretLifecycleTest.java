@@ -227,8 +227,9 @@ class SecretLifecycleTest {
         await().ignoreExceptions()
                 .until(() -> !operator.admin()
                         .users()
-                        .addToken("anna", "app")
+                        .issueToken("anna", "app", true)
                         .block(SOON)
+                        .token()
                         .endsWith(before.substring(before.lastIndexOf(':'))));
     }
 

@@ -39,7 +39,7 @@ class TokenRotationTest {
                     options.authenticate("user", () -> "app:" + file.get().strip()));
             client.raw().create("/mine", null, CreateMode.EPHEMERAL).block(SOON);
 
-            String next = users.addToken("app", "job").block(SOON);
+            String next = users.issueToken("app", "job", true).block(SOON).token();
             await().until(() -> client.connectionRefusal().orElse("").contains("NO_AUTH: the user or token"));
             file.set(next);
 
@@ -70,7 +70,7 @@ class TokenRotationTest {
             ServicePicker picker = services.picker(client, "web", Choice.RANDOM);
             picker.pick().block(SOON);
 
-            String next = users.addToken("app", "job").block(SOON);
+            String next = users.issueToken("app", "job", true).block(SOON).token();
             operator.at("/limit").put(2).block(SOON);
 
             await().untilAsserted(

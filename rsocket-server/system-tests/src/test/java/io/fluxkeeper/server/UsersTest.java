@@ -103,6 +103,7 @@ class UsersTest {
                         .acl(ANNAS))
                 .block(SOON);
         String script = """
+                set +e
                 get /mine
                 addauth user anna:secret
                 addauth digest bert:secret

@@ -163,17 +163,17 @@ class ScriptsIT extends ShellScripts {
         client.raw()
                 .setAcl("/app/shared", AclFormat.parse("world:anyone:r,digest:anna:aGFzaA==:cdrwa"), -1)
                 .block(SOON);
-        Result partial = script("fluxkeeper export --acl / > partial");
+        Result partial = script("fluxkeeper export --partial / > partial");
         assertThat(partial.code()).isZero();
         assertThat(partial.output())
                 .contains("/app/secret and everything below it is left out", "the ACL of /app/shared");
-        assertThat(script("fluxkeeper export --strict / > none").code()).isOne();
+        assertThat(script("fluxkeeper export / > none").code()).isOne();
         assertThat(file("none")).isEmpty();
         succeeds("fluxkeeper export --strict --token-file $TOKEN / | grep /app/secret.*sasl:anna");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fluxkeeper shell -e < moves", "(echo set -euo pipefail; cat moves) | fluxkeeper shell"})
+    @ValueSource(strings = {"fluxkeeper shell < moves", "(echo set -euo pipefail; cat moves) | fluxkeeper shell"})
     void aShellScriptStopsAtTheFirstError(String command) throws Exception {
         put("/old", "precious");
         put("/new", "");

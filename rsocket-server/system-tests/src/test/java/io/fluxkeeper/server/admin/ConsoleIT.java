@@ -108,7 +108,7 @@ class ConsoleIT {
 
     private static String addAnna() {
         command("users", "add", "--no-password", "anna");
-        return command("users", "token", "anna", "console").strip();
+        return command("users", "token", "--replace", "anna", "console").strip();
     }
 
     private static String command(String... words) {
@@ -1491,7 +1491,7 @@ class ConsoleIT {
 
     @Test
     void withoutAnUndoLogADeleteIsPermanentAndNothingIsRecreated() throws Exception {
-        command("settings", "undoMillis=0");
+        command("settings", "--yes", "undoMillis=0");
         try {
             set("/forgotten", "secret");
             choose("/forgotten");

@@ -95,7 +95,7 @@ class CopyCommandTest {
                 .matches(
                         "\\{\"from\":\"/small\",\"to\":\"/copy\",\"zxid\":\"[0-9:]+\",\"copied\":6,\"ephemerals\":1}\n");
         assertThat(tree(client, "/copy")).isEqualTo(tree(client, "/small"));
-        assertThat(here.run("cp", "/small", "/alone").out()).isEqualTo("1 znode copied\n");
+        assertThat(here.run("cp", "--only", "/small", "/alone").out()).isEqualTo("1 znode copied\n");
         assertThat(tree(client, "/alone")).hasSize(1);
     }
 

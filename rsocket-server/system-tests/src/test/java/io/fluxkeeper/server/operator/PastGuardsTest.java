@@ -58,13 +58,13 @@ class PastGuardsTest {
         exits(0, "setacl", "/a", "world:anyone:r");
 
         for (String change : List.of("undoMillis=0", "undoMillis=86400000", "undoBytesMax=65536")) {
-            assertThat(exits(1, "settings", change).err()).contains("NO_AUTH", "shorten the past");
+            assertThat(exits(1, "settings", "--yes", change).err()).contains("NO_AUTH", "shorten the past");
         }
         exits(0, "settings", "undoMillis=1209600000", "undoBytesMax=1073741824", "sessionsMax=500");
-        assertThat(exits(1, "settings", "undoBytesMax=0").err()).contains("NO_AUTH");
+        assertThat(exits(1, "settings", "--yes", "undoBytesMax=0").err()).contains("NO_AUTH");
 
         assertThat(exits(0, "tree", "--data", "--at", then, "/a").out()).contains("old");
-        exits(0, "--token-file=" + data.resolve("operator.token"), "settings", "undoMillis=0");
+        exits(0, "--token-file=" + data.resolve("operator.token"), "settings", "--yes", "undoMillis=0");
     }
 
     @Test
@@ -83,7 +83,7 @@ class PastGuardsTest {
         assertThat(exits(0, "settings", "undoMillis=14d").err()).isEmpty();
         assertThat(exits(1, "settings", "undoBytesMax=14").err())
                 .contains("is 0, to follow the size of the tree, or 65536");
-        assertThat(exits(0, "settings", "undoBytesMax=65536").err()).contains("does not fit into 65536 bytes");
+        assertThat(exits(2, "settings", "undoBytesMax=65536").err()).contains("does not fit into 65536 bytes");
         assertThat(exits(0, "settings", "--yes", "undoMillis=0s").out()).containsPattern("undoMillis +0 ");
     }
 
