@@ -73,7 +73,10 @@ public enum Rule {
     INHERITING_PUTS(10),
 
     /** Deleting a znode also needs a permission on the znode itself. Before, its parent's ACL alone decided. */
-    PROTECTED_CHILDREN(10);
+    PROTECTED_CHILDREN(10),
+
+    /** A lock and a semaphore of Curator cannot use one path at the same time. Before, both were granted. */
+    SEPARATE_SEMAPHORES(10);
 
     private final int since;
 

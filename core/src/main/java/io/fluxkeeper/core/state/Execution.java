@@ -266,6 +266,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         TreePlan plan = tree.plan(zxid, timeMillis, session, sessions.settings().ephemeralsMax())
                 .withAuthorizer(writer)
                 .withInheritingPuts(follows(Rule.INHERITING_PUTS))
+                .withSeparateSemaphores(follows(Rule.SEPARATE_SEMAPHORES))
                 .withBlobs(values)
                 .withQueueProgress(follows(Rule.QUEUE_PROGRESS))
                 .boundingDeletedData(undo.isEnabled())

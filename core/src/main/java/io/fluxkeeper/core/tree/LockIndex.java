@@ -149,6 +149,15 @@ public final class LockIndex {
         }
     }
 
+    /** Whether clients of this library hold the lock or wait for it. */
+    boolean hasOurNodes(String lock) {
+        Directory directory = directories.get(lock);
+        return directory != null
+                && directory.entries.stream()
+                        .map(entry -> entry.path.substring(entry.path.lastIndexOf('/') + 1))
+                        .anyMatch(name -> LockNodeName.hasKnownPrefix(name) && !LockNodeName.isCurators(name));
+    }
+
     /** Whether a new contender would wait behind a Curator node that understands only twins. */
     boolean needsTwins(ZnodePath lock, LockKind kind) {
         Directory directory = directories.get(lock.value());

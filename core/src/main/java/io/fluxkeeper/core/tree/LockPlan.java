@@ -34,6 +34,9 @@ final class LockPlan {
         Znode empty = steps.persistent(null, null);
         steps.ensure(path, missing -> LockDirectory.startsTemporary(missing, path) ? steps.touched(empty) : empty);
         Zxid directory = new Zxid(steps.require(Acl.READ, path).czxid); // a grant reveals the other contenders
+        if (steps.plan().separatesSemaphores() && CuratorSemaphores.isInUse(steps.tree(), path)) {
+            throw steps.reject(ErrorCode.BAD_ARGUMENTS, path, CuratorSemaphores.conflict(path.value()));
+        }
         if (lock.noWait()) {
             requireFree(lock);
         }

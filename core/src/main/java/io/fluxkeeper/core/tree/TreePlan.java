@@ -115,6 +115,7 @@ public final class TreePlan {
     private boolean inheritsAcls;
 
     private boolean putsInherit;
+    private boolean separatesSemaphores;
 
     /** The path of the recipe operation that is being planned. */
     private ZnodePath recipePath = ZnodePath.ROOT;
@@ -204,6 +205,16 @@ public final class TreePlan {
     public TreePlan withInheritingPuts(boolean enabled) {
         putsInherit = enabled;
         return this;
+    }
+
+    /** Enables the checks of {@link CuratorSemaphores}. */
+    public TreePlan withSeparateSemaphores(boolean enabled) {
+        separatesSemaphores = enabled;
+        return this;
+    }
+
+    boolean separatesSemaphores() {
+        return separatesSemaphores;
     }
 
     /** Applies the rules of {@link io.fluxkeeper.core.rules.Rule#QUEUE_PROGRESS}. */
@@ -440,6 +451,11 @@ public final class TreePlan {
             return rejectEphemeralParent(path, parentPath);
         }
         boolean ephemeral = create.mode().isEphemeral();
+        String lock =
+                ephemeral && separatesSemaphores ? CuratorSemaphores.lockInTheWayOf(tree, parentPath, wanted) : null;
+        if (lock != null) {
+            return refused(ErrorCode.BAD_ARGUMENTS, wanted, CuratorSemaphores.conflict(lock));
+        }
         Refused refused = ephemeral ? checkEphemeral(path) : null;
         refused = refused == null ? checkQuota(path, 1, length(create.data())) : refused;
         if (refused != null) {
