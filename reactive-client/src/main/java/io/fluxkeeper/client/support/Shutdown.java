@@ -36,12 +36,14 @@ public final class Shutdown {
     private final CloseSteps cleanups = new CloseSteps();
     private final CloseSteps holders = new CloseSteps();
     private final CloseSteps leases = new CloseSteps();
+    private final CloseSteps leasesAtExit = new CloseSteps();
     private final Sinks.Empty<Void> workStopped = Sinks.empty();
     private final Sinks.Empty<Void> overdue = Sinks.empty();
     private final AtomicLong longestGraceMillis = new AtomicLong();
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile boolean released;
     private volatile boolean hasBegun;
+    private volatile boolean exiting;
 
     /**
      * @param closeSession must be idempotent
@@ -101,6 +103,14 @@ public final class Shutdown {
      */
     public Mono<Void> keepingSessionForRelease(Mono<Void> released) {
         return keep(leases, released);
+    }
+
+    /**
+     * Keeps {@link #closeAtExit} from closing the session before a release, until the result is disposed. The application has not asked
+     * for that close, and may still be working under the lock.
+     */
+    public Disposable keepSessionAtExit(Mono<Void> released) {
+        return leasesAtExit.add(released);
     }
 
     private static Mono<Void> keep(CloseSteps stage, Mono<Void> step) {
@@ -180,6 +190,7 @@ public final class Shutdown {
      */
     public Mono<Boolean> closeAtExit(Duration stageMax) {
         return Mono.defer(() -> {
+            exiting = true;
             closing.set(true);
             Duration timeout = sessionTimeout.get();
             Mono<Boolean> unconfirmed = finish(
@@ -204,7 +215,10 @@ public final class Shutdown {
     }
 
     private void closeOnceReleased() {
-        leases.start().doOnTerminate(() -> released = true).subscribe(null, null, closeSession);
+        leases.start()
+                .and(exiting ? leasesAtExit.start() : Mono.empty())
+                .doOnTerminate(() -> released = true)
+                .subscribe(null, null, closeSession);
         workStopped.tryEmitEmpty();
     }
 

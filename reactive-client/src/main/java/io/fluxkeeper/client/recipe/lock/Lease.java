@@ -27,6 +27,7 @@ public final class Lease implements AutoCloseable {
 
     private final Grant grant;
     private final WorkScope scope;
+    private final Disposable exitGuard;
     private final AtomicBoolean releasing = new AtomicBoolean();
     private final Sinks.Empty<Void> released = Sinks.empty();
 
@@ -44,10 +45,12 @@ public final class Lease implements AutoCloseable {
     Lease(Grant grant) {
         this.grant = grant;
         this.scope = new WorkScope(grant.description, grant.timer);
+        this.exitGuard = ClientInternals.shutdown(grant.timer.client()).keepSessionAtExit(Mono.defer(this::lost));
     }
 
     void end() {
         ended.tryEmitEmpty();
+        exitGuard.dispose();
     }
 
     public Fence fence() {
