@@ -18,6 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -26,6 +28,8 @@ import reactor.core.publisher.Mono;
  * methods of {@link ClientPort} run on the replica thread and collect the output for each event loop.
  */
 public final class FrontPort implements ClientPort {
+    private static final Logger LOG = LoggerFactory.getLogger(FrontPort.class);
+
     /** How long a client has to read the close reason before its connection is aborted. */
     public static final Duration CLOSE_GRACE = Duration.ofSeconds(2);
 
@@ -150,24 +154,26 @@ public final class FrontPort implements ClientPort {
      * Closes the TLS connections in steps. Their clients would otherwise all start a handshake at once, and time out at the other peers
      * while those work off the backlog. The last step is left to {@link #closeAll}, so a few clients do not delay a stop.
      *
-     * @param stopAccepting runs first, so that the clients do not return
+     * <p>The listeners must stay open meanwhile. A client that finds no other peer then returns, and keeps its session.
      */
-    public Mono<Void> disperse(Mono<Void> stopAccepting, String reason) {
+    public Mono<Void> disperse(String reason) {
         return Mono.defer(() -> {
             List<FrontConnection> encrypted = connections.values().stream()
                     .filter(connection -> connection.channel().pipeline().get(SslHandler.class) != null)
                     .toList();
             int stepsMax = Math.toIntExact(DISPERSAL_MAX.dividedBy(DISPERSAL_INTERVAL));
             int step = Math.max(DISPERSAL_STEP, Math.ceilDiv(encrypted.size(), stepsMax));
-            return encrypted.size() <= step
-                    ? Mono.empty()
-                    : stopAccepting
-                            .thenMany(Flux.fromIterable(encrypted).skip(step).buffer(step))
-                            .concatMap(some -> {
-                                some.forEach(each -> each.outbox().loop().execute(() -> each.close(reason)));
-                                return Mono.delay(DISPERSAL_INTERVAL);
-                            })
-                            .then();
+            if (encrypted.size() > step) {
+                LOG.info("sending {} TLS clients to the other peers before the stop", encrypted.size());
+            }
+            return Flux.fromIterable(encrypted)
+                    .skip(step)
+                    .buffer(step)
+                    .concatMap(some -> {
+                        some.forEach(each -> each.outbox().loop().execute(() -> each.close(reason)));
+                        return Mono.delay(DISPERSAL_INTERVAL);
+                    })
+                    .then();
         });
     }
 

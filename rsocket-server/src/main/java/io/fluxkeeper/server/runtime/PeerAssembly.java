@@ -554,7 +554,7 @@ public final class PeerAssembly implements PeerComponents {
                         new AllowedOrigins(config.webSocketOrigins())));
         InetSocketAddress webSocketBound = listening.webSocketAddress();
         String reason = "the server is shutting down";
-        Mono<Void> stopAccepting = listening.stopAccepting();
+        Mono<Void> close = listening.stop(reason);
         HostPort zooKeeper = null;
         HostPort zooKeeperSecure = null;
         HttpCommands commands = null;
@@ -563,7 +563,7 @@ public final class PeerAssembly implements PeerComponents {
             commands = port.listener().commands(id -> hostOf(config, id));
             zooKeeper = port.bound().primary().address();
             zooKeeperSecure = port.bound().secureAddress();
-            stopAccepting = port.bound().stopAccepting().then(stopAccepting);
+            close = port.bound().stopAccepting().then(close);
         }
         HostPort bound = Listening.at(config.clients().host(), listening.tcpAddress());
         if (admin != null) {
@@ -575,8 +575,8 @@ public final class PeerAssembly implements PeerComponents {
                 webSocketBound == null ? null : Listening.at(config.clients().host(), webSocketBound),
                 zooKeeper,
                 zooKeeperSecure,
-                front.port().disperse(stopAccepting, reason),
-                stopAccepting.then(listening.stop(reason)).doFinally(ended -> whenClosed.run()));
+                front.port().disperse(reason),
+                close.doFinally(ended -> whenClosed.run()));
     }
 
     private Mono<byte[]> answerRelayed(byte[] request) {

@@ -362,7 +362,7 @@ public final class RunningPeer implements ReplicaListener {
         }
         LOG.info("peer {}: stopping", config.id());
         healthState.stopping();
-        if (status.serving() && config.ensemble().size() > 1) {
+        if (status.serving() && (config.ensemble().size() > 1 || !config.id().equals(status.leader()))) {
             CompletableFuture<Void> _ = disperseClients.get().whenComplete((_, _) -> stopReplica(inputs));
         } else {
             stopReplica(inputs);
