@@ -118,6 +118,9 @@ final class AdminPortOptions {
     private Context context = new Context("", new TreeMap<>());
     private @Nullable PinnedLogin login;
 
+    /** The bearer token; null if there is none, or if it depends on the CA that the peer presents. */
+    private @Nullable String token;
+
     String address() {
         return address;
     }
@@ -127,7 +130,6 @@ final class AdminPortOptions {
      */
     HttpURLConnection request(String path) throws IOException {
         int timeoutMillis;
-        String token;
         try {
             if (contextName != null) {
                 context =
@@ -136,9 +138,13 @@ final class AdminPortOptions {
             timeoutMillis = (int) Math.max(1, Durations.timeout(timeout).toMillis());
             TokenChoice choice = tokenChoice();
             login = choice.login();
-            token = choice.unpinned() == null ? userToken() : choice.unpinned().get();
+            token = userToken();
+            token = token == null && choice.unpinned() != null
+                    ? choice.unpinned().get()
+                    : token;
             if (login != null && login.operatorToken() != null && tlsFiles() != null) {
-                token = login.operatorToken(); // the peer has a certificate of its own
+                token = Objects.requireNonNullElse(
+                        token, login.operatorToken()); // the peer has a certificate of its own
                 login = null;
             }
         } catch (ContextException | IllegalArgumentException wrong) {
@@ -200,7 +206,8 @@ final class AdminPortOptions {
     void connect(HttpURLConnection connection) throws IOException {
         if (login != null) {
             PinnedLogin.Login chosen = loginAtPeerOf(connection, login);
-            connection.setRequestProperty("Authorization", "Bearer " + chosen.credential());
+            connection.setRequestProperty(
+                    "Authorization", "Bearer " + Objects.requireNonNullElse(token, chosen.credential()));
             pinned(connection, PinnedLogin.of(chosen)).connect();
             return;
         }
@@ -248,16 +255,19 @@ final class AdminPortOptions {
                 : null;
     }
 
-    /** An explicit {@code --auth} overrides the token or secret of the context and of the environment. */
     private TokenChoice tokenChoice() {
-        return tokenFile != null || secret != null || auth != null
+        return tokenFile != null || secret != null
                 ? TokenChoice.of(tokenFile, secret, Map.of())
                 : TokenChoice.of(context.file(Context.TOKEN_FILE), context.file(Context.SECRET), System.getenv());
     }
 
-    /** Returns the token of {@code --auth}, which counts only if there is no other token or secret. */
+    /** Returns the token of {@code --auth}, unless a token or secret is typed, or is in the same context. Any other one then only verifies the peer. */
     private @Nullable String userToken() {
-        if (login != null) {
+        if (tokenFile != null
+                || secret != null
+                || auth == null
+                        && context.get(Context.AUTH) != null
+                        && (context.get(Context.TOKEN_FILE) != null || context.get(Context.SECRET) != null)) {
             return null;
         }
         if (auth != null && !auth.isEmpty() && !auth.startsWith(Context.USER)) {

@@ -153,6 +153,23 @@ class SecretLifecycleTest {
                 ensemble.peer(new PeerId(1)).orElseThrow().adminAddress().orElseThrow(),
                 "--secret",
                 first);
+        ChildProcess.Result asAnna = Launcher.java("-XX:TieredStopAtLevel=1")
+                .environment("FLUXKEEPER_SECRET_FILE", first.toString())
+                .main(
+                        "io.fluxkeeper.server.Main",
+                        "backup",
+                        directory.resolve("annas").toString(),
+                        "--admin="
+                                + ensemble.peer(new PeerId(1))
+                                        .orElseThrow()
+                                        .adminAddress()
+                                        .orElseThrow(),
+                        "--auth=user:" + token)
+                .run(SOON);
+        assertThat(asAnna.code()).isNotZero();
+        assertThat(asAnna.output())
+                .as("the environment's secret still verifies the peer")
+                .doesNotContain("TLS");
         Path secret = same ? first : write("new", tool("secret"));
 
         tool("restore", backup, "--clients-stopped", "--data", data, "--secret", secret);
@@ -234,7 +251,7 @@ class SecretLifecycleTest {
     }
 
     @Test
-    void aCommandWithAPasswordDoesNotAlsoActAsTheHolderOfTheEnvironmentsSecret() {
+    void aCommandWithAPasswordDoesNotAlsoActAsTheHolderOfTheEnvironmentsSecret() throws IOException {
         ensemble = EmbeddedEnsemble.start(1, peer -> peer.set(ConfigKey.SECRET, first.toString()))
                 .block(SOON);
         connect(client -> client.secretFile(first), 1)
@@ -257,6 +274,20 @@ class SecretLifecycleTest {
                 .run(SOON);
 
         assertThat(result.output()).contains("user:anna").doesNotContain("super:");
+
+        Path contexts =
+                write("contexts", "[own]\nconnect = " + ensemble.addresses().getFirst() + "\nsecret = " + first);
+        ChildProcess.Result inContext = Launcher.java("-XX:TieredStopAtLevel=1")
+                .environment("FLUXKEEPER_CONTEXTS", contexts.toString())
+                .main(
+                        "io.fluxkeeper.client.cli.Main",
+                        "--context=own",
+                        "--timeout=1m",
+                        "--auth=anna:password",
+                        "whoami")
+                .run(SOON);
+
+        assertThat(inContext.output()).contains("user:anna").doesNotContain("super:");
     }
 
     @Test

@@ -39,6 +39,8 @@ final class CopiedAcls {
     static final String DENIED_HINT =
             "the copied ACLs also apply to you; authenticate as their owner or as an operator, or pass --no-acl";
 
+    static final List<Acl> NOBODY = List.of(new Acl(0, Identity.ANYONE));
+
     private final Options options;
     private final FluxkeeperClient target;
     private final Set<Identity> knownUsers = new HashSet<>();
@@ -65,6 +67,14 @@ final class CopiedAcls {
                     "the ACL of " + znode + " lacks its password hashes; read it with the ADMIN permission,"
                             + " or pass --no-acl to give the copy the ACL of its new parent");
         }
+        if (!options.exact && source.equals(NOBODY)) {
+            throw Failures.refused(
+                    ErrorCode.NO_AUTH,
+                    znode,
+                    "only operators could read the copy of " + znode
+                            + ", because its ACL grants nothing, or has changed since;"
+                            + " pass --acl to accept that, or copy it into a closed directory with --no-acl");
+        }
         int toEverybody = Acls.granted(source, Identity.ANYONE);
         if (options.exact || (toEverybody & ~Acls.granted(destination, Identity.ANYONE)) == 0) {
             return source;
@@ -77,7 +87,7 @@ final class CopiedAcls {
                     .filter(entry -> entry.permissions() != 0)
                     .distinct()
                     .toList();
-            return narrowed.isEmpty() ? List.of(new Acl(0, Identity.ANYONE)) : narrowed;
+            return narrowed.isEmpty() ? NOBODY : narrowed;
         }
         if (toEverybody == Acl.ALL && nullIsAsClosed) {
             return null;

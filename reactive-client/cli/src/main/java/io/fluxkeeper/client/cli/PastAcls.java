@@ -29,8 +29,17 @@ final class PastAcls {
         PastZnode now = change.now();
         if (then != null) {
             List<Acl> before = Acls.explicit(then.acl());
-            List<Acl> acl = common(
-                    common(before, Acls.explicit(change.lastAcl())), Acls.explicit(now == null ? null : now.acl()));
+            PastEntry.Since since = change.since();
+            // After two changes, the ACL in between is unknown. It may have closed the znode for its old value.
+            int highest = Math.max(
+                    since == null ? 0 : since.aversion(),
+                    now == null ? 0 : now.stat().aversion());
+            boolean unknown = highest - then.stat().aversion() > 1;
+            List<Acl> acl = unknown
+                    ? CopiedAcls.NOBODY
+                    : common(
+                            common(before, Acls.explicit(change.lastAcl())),
+                            Acls.explicit(now == null ? null : now.acl()));
             if (!acl.equals(before)) {
                 narrowed.put(change.path(), acl);
             }
@@ -47,7 +56,7 @@ final class PastAcls {
                 .filter(entry -> entry.permissions() != 0)
                 .distinct()
                 .toList();
-        return both.isEmpty() ? List.of(new Acl(0, Identity.ANYONE)) : both;
+        return both.isEmpty() ? CopiedAcls.NOBODY : both;
     }
 
     private static Stream<Acl> common(Acl one, Acl other) {

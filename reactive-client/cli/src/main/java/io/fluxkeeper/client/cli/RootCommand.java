@@ -134,6 +134,8 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
     /** The context that {@link #auth} came from, if any. */
     private @Nullable Context authContext;
 
+    private boolean tokenFromContext;
+
     /** The token or secret, which is loaded before the first client is created. */
     private TokenChoice token = new TokenChoice(null, null);
 
@@ -213,9 +215,11 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
                 System::nanoTime);
     }
 
-    /** With --auth, a token or secret from the environment only verifies the peer, and is not sent as a login. */
+    /** Beside a password, a token or secret is sent as a login only if it is typed, or if one context has both. Otherwise it only verifies the peer. */
     private boolean logsInWithToken() {
-        return auth == null || auth.isEmpty() || tokenFile != null || secret != null;
+        return auth == null
+                || auth.isEmpty()
+                || (tokenFile != null || secret != null) && (!tokenFromContext || authContext != null);
     }
 
     private void loadToken(Map<String, String> environment) {
@@ -262,8 +266,14 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
                 auth = profile.credential(System.getenv());
                 authContext = profile;
             }
-            case Context.TOKEN_FILE -> tokenFile = profile.file(key);
-            case Context.SECRET -> secret = profile.file(key);
+            case Context.TOKEN_FILE -> {
+                tokenFile = profile.file(key);
+                tokenFromContext = true;
+            }
+            case Context.SECRET -> {
+                secret = profile.file(key);
+                tokenFromContext = true;
+            }
             default -> tls.applyContextValue(key, profile);
         }
     }

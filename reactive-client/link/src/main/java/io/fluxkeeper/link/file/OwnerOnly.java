@@ -3,6 +3,7 @@ package io.fluxkeeper.link.file;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Keeps other local users from reading a file that holds a secret or the data of closed znodes. */
@@ -20,8 +21,13 @@ public final class OwnerOnly {
     /** A shell creates the file of a redirection with its umask, which usually lets everybody read it. */
     public static void restrictStandardOutput() {
         try {
-            restrict(Path.of("/dev/fd/1"));
-        } catch (IOException notOurs) {
+            Path output = Path.of("/dev/fd/1");
+            // A file that only its group may read was prepared for that group, such as a peer's secret.
+            if (Files.isRegularFile(output)
+                    && Files.getPosixFilePermissions(output).contains(PosixFilePermission.OTHERS_READ)) {
+                restrict(output);
+            }
+        } catch (IOException | UnsupportedOperationException notOurs) {
             System.err.println("fluxkeeper: warning: other users may be able to read the output file: " + notOurs);
         }
     }
