@@ -114,7 +114,7 @@ function row(event) {
       : [review("Review", deletion ?? event.before, "")];
   const notes = [
     time(endMillis) !== time(timeMillis) && "until " + time(endMillis),
-    deletion && !steady && missing < count && (missing === 0 ? "all exist again" : `${number(missing)} still missing`),
+    deletion && !steady && missing < count && (missing === 0 ? "all were created again" : `${number(missing)} still missing`),
     extended && !steady && "this may have begun earlier",
   ].filter(Boolean);
   return createElement("li", [

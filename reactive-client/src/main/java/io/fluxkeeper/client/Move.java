@@ -31,8 +31,9 @@ record Move(RawClient client, ZnodePath from, ZnodePath to) {
 
     /** Completes empty if the subtree has changed. */
     private Mono<Integer> attempt(SubtreeMove move) {
-        return Mono.defer(() -> readNext(move))
-                .repeat(() -> move.next() != null)
+        return client.exists(move.quotas().value())
+                .flatMap(_ -> Mono.error(new RefusedException(move.quotaRefusal())))
+                .thenMany(Mono.defer(() -> readNext(move)).repeat(() -> move.next() != null))
                 .then(Mono.just(move))
                 .onErrorComplete(failure -> failure instanceof NoNodeException && move.znodes() > 0)
                 .flatMap(plan -> client.when(plan.conditions(), plan.operations(), List.of()))

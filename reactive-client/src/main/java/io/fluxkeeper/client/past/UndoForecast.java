@@ -17,6 +17,9 @@ public final class UndoForecast {
     /** An upper bound on the size of an undo record or an ACL entry, without its text and data. */
     private static final int RECORD_BYTES = 136;
 
+    /** Stands for an unreadable subtree. It exceeds any undo log, and the sum for a page does not overflow. */
+    private static final long UNKNOWN_BYTES = 1L << 48;
+
     private UndoForecast() {}
 
     static UndoLimits limitsOf(ServerReply.Past overview) {
@@ -55,11 +58,16 @@ public final class UndoForecast {
                     .scan(Long::sum)
                     .filter(bytes -> bytes > bytesMax)
                     .next()
-                    .map(bytes -> "the subtree is too large for the setting undoBytesMax, or for the free disk space");
+                    .map(bytes -> bytes >= UNKNOWN_BYTES
+                            ? "the subtree has znodes that you may not read, so its size is unknown"
+                            : "the subtree is too large for the setting undoBytesMax, or for the free disk space");
         });
     }
 
     private static long bytesOf(PastEntry entry) {
+        if (entry.status() == PastEntry.Status.DENIED) {
+            return UNKNOWN_BYTES;
+        }
         PastZnode znode = entry.then();
         List<Acl> acl = znode == null ? null : znode.acl();
         return (long) RECORD_BYTES

@@ -45,8 +45,11 @@ public record MovePage(AdminQuery adminQuery) implements AdminEndpoint {
         ZnodePath from = change.query().requiredZnode("path");
         ZnodePath to = change.query().requiredZnode("to");
         SubtreeMove move = AdminRequestException.validated(() -> new SubtreeMove(from, to));
-        return Mono.defer(() -> readNext(move))
-                .repeat(() -> move.next() != null)
+        return adminQuery
+                .submit(new ClientRequest.Exists(move.quotas(), ReadStamp.NONE))
+                .filter(reply -> ((ServerReply.Existence) reply).stat() != null)
+                .flatMap(_ -> Mono.error(AdminQuery.errorOf(move.quotaRefusal())))
+                .thenMany(Mono.defer(() -> readNext(move)).repeat(() -> move.next() != null))
                 .then(Mono.defer(() -> adminQuery.submit(
                         new ClientRequest.When(move.conditions(), move.operations(), List.of(), null), change.who())))
                 .cast(ServerReply.Chosen.class)

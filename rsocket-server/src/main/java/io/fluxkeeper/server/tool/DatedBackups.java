@@ -40,7 +40,9 @@ record DatedBackups(Path directory) {
         byte[] ownHeader = headerOf(newest);
         int kept = 1;
         for (Path file : older) {
-            if (!Arrays.equals(headerOf(file), ownHeader)) {
+            if (!Files.isReadable(file)) {
+                out.println("left " + file + " alone, because this user may not read it");
+            } else if (!Arrays.equals(headerOf(file), ownHeader)) {
                 out.println("left " + file + " alone, because it is not a backup of this ensemble");
             } else if (++kept > keep) {
                 Files.delete(file);

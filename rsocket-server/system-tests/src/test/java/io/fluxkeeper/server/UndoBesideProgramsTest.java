@@ -121,7 +121,8 @@ class UndoBesideProgramsTest {
             run(1, "get /large");
             assertThat(run(1, "revert /large --undelete --yes --partial")).contains("Partly reverted");
             assertThat(peer.children("/large")).hasSizeBetween(10, 119);
-            assertThat(run(0, "delete -r /warned")).contains("may be permanent", "undoBytesMax");
+            assertThat(run(1, "delete -r /warned")).contains("may be permanent", "undoBytesMax", "--yes");
+            run(0, "delete -r --yes /warned");
         } finally {
             admin.changeSettings(Map.of("undoBytesMax", 128L << 20)).block(SOON);
         }

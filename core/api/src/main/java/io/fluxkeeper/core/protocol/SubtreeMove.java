@@ -7,6 +7,7 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
+import io.fluxkeeper.core.znode.QuotaPaths;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayDeque;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Plans the one transaction that moves a subtree with its ACLs, kinds and sequence counters. Not for applications, and not thread-safe.
  *
- * <p>While {@link #next} returns a path, read that znode's data, then its ACL, then the first {@link #ZNODES_MAX} names of its children, and
+ * <p>Check {@link #quotas} first. While {@link #next} returns a path, read that znode's data, then its ACL, then the first {@link #ZNODES_MAX} names of its children, and
  * {@link #add} them. Then send a {@code znode.when} with {@link #conditions} and {@link #operations}. If the subtree has changed meanwhile, a
  * condition is false or a delete fails with {@code NOT_EMPTY}, and nothing is moved.
  */
@@ -49,6 +50,18 @@ public final class SubtreeMove {
         this.from = from;
         this.to = to;
         unread.add(from);
+    }
+
+    /** Returns a znode that must not exist. It does if a quota applies to the source or a descendant, since quotas belong to paths. */
+    public ZnodePath quotas() {
+        return ZnodePath.of(QuotaPaths.TOP + from);
+    }
+
+    public ServerReply.Refused quotaRefusal() {
+        return refusal(
+                ErrorCode.BAD_ARGUMENTS,
+                from,
+                "a quota at or below " + from + " would stay behind; delete it, and set it again after the move");
     }
 
     /** Returns the znode to read next; null once the plan is complete. */

@@ -59,7 +59,7 @@ final class CopyCommand extends ServiceCommand {
     @Option(
             names = {"-y", "--yes"},
             order = 2,
-            description = "With --replace: delete the destination even if the undo log has no room to keep it.")
+            description = "With --replace: delete the destination even if the undo log may not keep it.")
     private boolean yes;
 
     @Option(

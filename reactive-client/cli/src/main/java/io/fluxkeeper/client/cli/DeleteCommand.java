@@ -58,7 +58,7 @@ final class DeleteCommand extends ServiceCommand {
     @Option(
             names = {"-y", "--yes"},
             order = 4,
-            description = "With -r: delete even if the undo log has no room to keep the subtree.")
+            description = "With -r: delete even if the undo log may not keep the subtree.")
     private boolean yes;
 
     @Parameters(

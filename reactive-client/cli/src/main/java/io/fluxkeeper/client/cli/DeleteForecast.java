@@ -12,7 +12,7 @@ import java.util.Optional;
 enum DeleteForecast {
     UNDOABLE,
     AT_RISK,
-    /** Undo is switched off, or this client cannot read the past. */
+    /** The path is missing, or the peer does not tell. */
     NO_PAST;
 
     /** Warns if the delete may be permanent. */
@@ -23,8 +23,9 @@ enum DeleteForecast {
             obstacle.ifPresent(why -> console.printError("WARNING: this delete may be permanent: " + why));
             return obstacle.isEmpty() ? UNDOABLE : AT_RISK;
         } catch (RefusedException | BadRequestException unreadable) {
-            if (Failures.hasCode(unreadable, ErrorCode.PAST_INCOMPLETE)) {
+            if (Failures.hasCode(unreadable, ErrorCode.PAST_INCOMPLETE) || Failures.isDenial(unreadable)) {
                 console.printError("WARNING: this delete may be permanent: " + Failures.describe(unreadable));
+                return AT_RISK;
             }
             return NO_PAST;
         } finally {
@@ -57,7 +58,9 @@ enum DeleteForecast {
                     .flatMap(limits -> UndoForecast.fitsNow(
                             limits,
                             client.asOf(client.lastSeen()).entries(path.value(), PastEntries.ALL_LEVELS, false)))
-                    .onErrorReturn(RefusedException.class, false));
+                    .onErrorReturn(
+                            failure -> failure instanceof RefusedException || failure instanceof BadRequestException,
+                            false));
         } finally {
             service.begin();
         }

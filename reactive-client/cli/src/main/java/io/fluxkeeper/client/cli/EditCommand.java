@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,10 +36,9 @@ final class EditCommand extends ServiceCommand {
             names = "--editor",
             order = 1,
             paramLabel = "COMMAND",
-            defaultValue = "${env:VISUAL:-${env:EDITOR:-}}",
             description =
                     "The editor, with any options. Default: the environment variable VISUAL or EDITOR, or else vi")
-    private String editor = "";
+    private @Nullable String editor;
 
     @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode to edit.")
     private ZnodePath path = ZnodePath.ROOT;
@@ -71,7 +72,10 @@ final class EditCommand extends ServiceCommand {
 
     private void edit(Path file, byte[] original, Stat read, BlockingClient service)
             throws IOException, InterruptedException {
-        String program = editor.isBlank() ? (WINDOWS ? "notepad" : "vi") : editor;
+        String program = Stream.of(editor, System.getenv("VISUAL"), System.getenv("EDITOR"))
+                .filter(each -> each != null && !each.isBlank())
+                .findFirst()
+                .orElse(WINDOWS ? "notepad" : "vi");
         List<String> command = WINDOWS
                 ? List.of("cmd", "/s", "/c", "\"" + program + " \"" + file + "\"\"")
                 : List.of("sh", "-c", program + " \"$1\"", "sh", file.toString());
@@ -86,8 +90,17 @@ final class EditCommand extends ServiceCommand {
         // Most editors end the last line, which would turn the number 500 into another value.
         byte[] edited = ValueOptions.endsInNewline(original) ? saved : ValueOptions.withoutNewline(saved);
         if (Arrays.equals(edited, original)) {
-            environment().console().printError("nothing was written, because the text is unchanged");
+            environment()
+                    .console()
+                    .printError(
+                            "nothing was written, because the text is unchanged; an editor with a window may need --wait");
             return;
+        }
+        if (edited.length == 0) {
+            throw Failures.refused(
+                    ErrorCode.BAD_ARGUMENTS,
+                    path,
+                    "nothing was written, because the file is empty; to empty " + path + ", use set");
         }
         service.begin();
         FluxkeeperClient client = service.forWrites();

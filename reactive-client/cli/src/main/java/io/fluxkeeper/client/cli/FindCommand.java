@@ -3,6 +3,7 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
@@ -58,6 +59,10 @@ final class FindCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
+        if (name.contains("/")) {
+            throw Failures.refused(
+                    ErrorCode.BAD_ARGUMENTS, path, "--name takes a name, without a slash; give the directory as PATH");
+        }
         FluxkeeperClient client = service.forReads();
         Predicate<String> named = namePattern().asMatchPredicate();
         SubtreeWalker.Visitor visitor = (_, znode, stat, listed) -> {

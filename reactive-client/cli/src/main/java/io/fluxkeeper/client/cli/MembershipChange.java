@@ -31,12 +31,10 @@ record MembershipChange(ServerReply.Members before, Map<Integer, String> changes
                 .toList();
     }
 
-    /** The peers that were to be removed, but are no members. After an unsafe recovery, a sole member no longer lists the lost ones. */
+    /** The peers that were to be removed, but are no members. */
     List<Integer> unknown() {
         return changes.keySet().stream()
-                .filter(id -> removes(id)
-                        && !removed().contains(id)
-                        && before.members().size() > 1)
+                .filter(id -> removes(id) && !removed().contains(id))
                 .toList();
     }
 

@@ -21,7 +21,7 @@ class RecursiveDeleteIT {
         try (StubPeer peer = new StubPeer()
                 .on(
                         ClientRequest.GetPast.class,
-                        request -> ServerReply.Refused.of(AT, ErrorCode.NO_AUTH, "the past is closed"))
+                        request -> ServerReply.Refused.of(AT, ErrorCode.BAD_ARGUMENTS, "this peer does not tell"))
                 .on(ClientRequest.DeleteSubtree.class, request -> next.next())) {
             return CliResult.of("-c", peer.address(), "delete", "--recursive", "/a");
         }

@@ -280,11 +280,41 @@ class AclCommandsTest {
     }
 
     @Test
+    void aValueThatWasClosedInBetweenIsNotCopiedAsOpen() {
+        String then = Long.toString(
+                admin.at("/reopened").put("leaked").block(SOON).mzxid().value());
+        ok(operator + "setacl /reopened user:bert:cdrwa");
+        ok(operator + "set /reopened harmless");
+        ok(operator + "setacl /reopened " + OPEN);
+
+        assertThat(refused(operator + "cp --at " + then + " /reopened /reopened-copy"))
+                .contains("--no-acl");
+        assertThat(ok(operator + "export --at " + then + " /reopened"))
+                .contains("leaked")
+                .doesNotContain(OPEN);
+    }
+
+    @Test
+    void deletingWhatOneCannotReadNeedsConsent() {
+        ok(operator + "create -p --acl " + OPEN + " /unseen");
+        ok(operator + "create --acl user:bert:cdrwa,world:anyone:d /unseen/child");
+
+        ok(operator + "settings --yes undoBytesMax=1GiB");
+        try {
+            assertThat(refused("delete -r /unseen")).contains("its size is unknown", "--yes");
+            ok("delete -r --yes /unseen");
+        } finally {
+            ok(operator + "settings --yes undoBytesMax=0");
+        }
+    }
+
+    @Test
     void aCopyIsRefusedIfItsAclIsMasked() {
         ok(DORA + "create --acl auth::cdrwa,ip:127.0.0.1:r /masked secret");
 
         assertThat(refused("cp /masked /unmasked")).contains("lacks its password hashes", "--no-acl");
-        assertThat(refused("import --into /unmasked -", ok("export /masked"))).contains("lacks its password hashes");
+        assertThat(refused("import --into /unmasked -", ok("export --partial /masked")))
+                .contains("lacks its password hashes");
         assertAbsent("/unmasked");
         ok("cp --no-acl /masked /unmasked");
     }

@@ -109,7 +109,8 @@ class EverydayCommandsTest {
         Run run = cli.withInput(
                 "create /s x\ncp /s /s2\ncp --to " + cli.address()
                         + " /s2 /s3\nexport /s3\nlock -s /l -- true\nbackup --help",
-                "shell", "--keep-going");
+                "shell",
+                "--keep-going");
         assertThat(run.lines()).endsWith("{\"path\":\"/s3\",\"data\":\"x\",\"acl\":\"world:anyone:cdrwa\"}");
         assertThat(run.err())
                 .contains("'lock' is not available in the shell", "'backup' is not available in the shell");

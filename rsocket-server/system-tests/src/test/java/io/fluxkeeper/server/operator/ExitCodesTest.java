@@ -74,6 +74,7 @@ class ExitCodesTest {
             revert --undelete /$/gone             |                            |                      |            | -----
             purge /$/gone                         |                            |                      |            | -----
             purge --yes /$/gone                   |                            | history /$/gone      | purged     | ---+-
+            ensemble 9=none                       |                            |                      |            | -----
             settings undoMillis=0                 |                            |                      |            | -----
             users add $-new                       | password                   | users                | $-new      | -+-+-
             users passwd $                        | password | whoami --auth=user:$:password          | user:$     | ---++

@@ -136,6 +136,14 @@ class MoveFindEditTest {
     }
 
     @Test
+    void aMoveLeavesNoQuotaBehind() {
+        ok("put /limited/app/jobs x");
+        ok("quota --znodes 5 /limited/app/jobs");
+
+        assertThat(refused("mv /limited/app /limited/other")).contains("quota");
+    }
+
+    @Test
     void findSelectsByNameContentAndAge() {
         ok("put /search/Rate-Limit 500");
         ok("put /search/app/a.json host=db1");
@@ -161,6 +169,7 @@ class MoveFindEditTest {
 
         assertThat(cli.run("edit", "--editor", "echo 600 >", "/edited").code()).isZero();
         assertThat(ok("get --raw /edited")).isEqualTo("600");
+        assertThat(cli.run("edit", "--editor", ": >", "/edited").code()).isOne();
         assertThat(cli.run("edit", "--editor", "! echo 700 >", "/edited").code())
                 .isOne();
         assertThat(ok("get --raw /edited")).isEqualTo("600");

@@ -60,7 +60,7 @@ class PastGuardsTest {
         for (String change : List.of("undoMillis=0", "undoMillis=86400000", "undoBytesMax=65536")) {
             assertThat(exits(1, "settings", "--yes", change).err()).contains("NO_AUTH", "shorten the past");
         }
-        exits(0, "settings", "undoMillis=1209600000", "undoBytesMax=1073741824", "sessionsMax=500");
+        exits(0, "settings", "--yes", "undoMillis=1209600000", "undoBytesMax=1073741824", "sessionsMax=500");
         assertThat(exits(1, "settings", "--yes", "undoBytesMax=0").err()).contains("NO_AUTH");
 
         assertThat(exits(0, "tree", "--data", "--at", then, "/a").out()).contains("old");

@@ -67,7 +67,8 @@ class SurroundingsTest {
                 "--context=app", "mirror", "/config", file.toString(), "--", "grep", ".", file.toString())) {
             mirror.awaitLine("one"::equals);
 
-            String next = commands.run(operator, "users", "token", "--replace", "app", "job").out();
+            String next = commands.run(operator, "users", "token", "--replace", "app", "job")
+                    .out();
             mirror.awaitLine(line -> line.contains("the ensemble refuses this client: NO_AUTH"));
             Files.writeString(token, next);
             commands.run("put", "/config", "two");

@@ -135,7 +135,7 @@ class UndoCommandsTest {
         ok(ANNA, "cp", "-r", "--acl", "--at", then, "/source", "/copy");
         assertThat(ok(ANNA, "export", "--strict", "/copy").out().replace("/copy", "/source"))
                 .isEqualTo(original);
-        assertThat(ok("export", "--at", then, "/source").err()).contains("NO_AUTH: /source/8");
+        assertThat(ok("export", "--partial", "--at", then, "/source").err()).contains("NO_AUTH: /source/8");
         assertThat(fails(1, "nothing was exported", "export", "--strict", "--at", then, "/source")
                         .out())
                 .isEmpty();

@@ -28,6 +28,8 @@ class ReleasedProgramsTest {
     /** The exit code for an error from the service, whose message names the error code. Other wording may change. */
     private static final int REFUSED = 1;
 
+    private static final String NOTHING_REVOKED = "{\"name\":\"ann\",\"revoked\":false}";
+
     private static final Pattern REFUSAL = Pattern.compile("^fluxkeeper: [A-Z_]+:");
     private static final Pattern SETTINGS = Pattern.compile("^(--json )?settings");
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -62,7 +64,11 @@ class ReleasedProgramsTest {
 
     private static void compare(Ran before, Ran today, List<String> broken) throws IOException {
         String command = "fluxkeeper " + before.command() + ": ";
-        if (today.code() != before.code()) {
+        if (before.output().contains(NOTHING_REVOKED)) {
+            if (today.code() != REFUSED) {
+                broken.add(command + "exit code " + today.code() + ", although the upgrade guide says that it fails");
+            }
+        } else if (today.code() != before.code()) {
             broken.add(command + "exit code " + today.code() + ", was " + before.code() + " " + today.complaints());
         } else if (before.command().endsWith("--help") || before.command().startsWith("help")) {
             found(FLAG, before.output()).stream()
