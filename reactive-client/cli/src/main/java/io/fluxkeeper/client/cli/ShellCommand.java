@@ -130,6 +130,7 @@ final class ShellCommand extends ServiceCommand {
     private int run(ContinuedLines.Source source, Console console) throws IOException, InterruptedException {
         int code = Cli.OK;
         int firstError = Cli.OK;
+        ShellParsers parsers = new ShellParsers(environment().root());
         ContinuedLines lines = new ContinuedLines(source);
         for (String line = lines.next(); line != null; line = lines.next()) {
             List<String> words = List.of();
@@ -147,7 +148,8 @@ final class ShellCommand extends ServiceCommand {
                 stopOnError = option.find() ? option.group(1).equals("-") : stopOnError;
                 code = Cli.OK;
             } else if (!words.isEmpty()) {
-                code = runLine(words, console);
+                code = parsers.run(words);
+                console.out().flush();
             }
             firstError = firstError == Cli.OK ? code : firstError;
             if (stopOnError && code != Cli.OK) {
@@ -159,15 +161,6 @@ final class ShellCommand extends ServiceCommand {
             }
         }
         return keepGoing ? firstError : code;
-    }
-
-    private int runLine(List<String> words, Console console) {
-        try {
-            ShellLine line = new ShellLine(environment().root());
-            return Cli.execute(line, console, words.toArray(String[]::new));
-        } finally {
-            console.out().flush();
-        }
     }
 
     /** Whether the command reads from the terminal of this process. */

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,6 +118,26 @@ class ExitCodesTest {
             }
             before = after;
         }
+    }
+
+    @Test
+    void aLineOfAScriptInheritsNothingFromAnEarlierOne() {
+        String script = """
+                create -p /lines/a/b x
+                create /lines/c y
+                create /lines/d
+                put /lines/e/f z
+                --json get /lines/c
+                delete -r /lines/a
+                get /lines/c
+                get /lines/d
+                delete /lines/e
+                """;
+
+        Run run = run("shell", script, true);
+
+        assertThat(run.err()).contains("NOT_EMPTY", "stopped at line 9");
+        assertThat(run.lines()).endsWith("2 znodes deleted", "y", "");
     }
 
     private static void prepare(String name) {
