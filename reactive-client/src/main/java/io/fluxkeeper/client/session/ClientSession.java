@@ -119,7 +119,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     /** Completes after the pending calls have failed. */
     private final Sinks.Empty<Void> closed = Sinks.empty();
 
-    private final Shutdown shutdown = new Shutdown(this::effectiveTimeout, this::closeSession, closed.asMono());
+    private final Shutdown shutdown =
+            new Shutdown(this::effectiveTimeout, this::closeSession, this::abandonSession, closed.asMono());
     private final Disposable.Swap watchdog = Disposables.swap();
 
     private @Nullable Link link;
@@ -417,6 +418,10 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
     private void closeSession() {
         loop.execute(this::beginClose);
+    }
+
+    private void abandonSession() {
+        loop.execute(() -> end(new SessionState.Closed()));
     }
 
     private Duration effectiveTimeout() {

@@ -28,6 +28,7 @@ public final class Shutdown {
 
     private final Supplier<Duration> sessionTimeout;
     private final Runnable closeSession;
+    private final Runnable abandonSession;
     private final Mono<Void> closed;
     private final Sinks.Empty<Void> begun = Sinks.empty();
     private final CloseSteps consumers = new CloseSteps();
@@ -45,11 +46,17 @@ public final class Shutdown {
     private volatile boolean hasBegun;
     private volatile boolean exiting;
 
+    /** Whether nothing but the steps of {@link #keepSessionAtExit} keeps the session open. */
+    private volatile boolean onlyUnwatchedLeases;
+
     /**
      * @param closeSession must be idempotent
+     * @param abandonSession terminates the client, and leaves its session to expire
      * @param closed completes when the client has terminated
      */
-    public Shutdown(Supplier<Duration> sessionTimeout, Runnable closeSession, Mono<Void> closed) {
+    public Shutdown(
+            Supplier<Duration> sessionTimeout, Runnable closeSession, Runnable abandonSession, Mono<Void> closed) {
+        this.abandonSession = abandonSession;
         this.sessionTimeout = sessionTimeout;
         this.closeSession = closeSession;
         this.closed = closed;
@@ -197,7 +204,13 @@ public final class Shutdown {
                             stageMax.compareTo(timeout) < 0 ? stageMax : timeout, Shutdown::exitTimer)
                     .then(exitTimer(stageMax))
                     .thenReturn(false);
-            return Mono.firstWithSignal(closed.thenReturn(true), unconfirmed);
+            // The process may live on, as after a Spring context has closed. Its heartbeats must not keep a forgotten
+            // lease for ever.
+            return Mono.firstWithSignal(closed.thenReturn(true), unconfirmed).doOnNext(terminated -> {
+                if (!terminated && onlyUnwatchedLeases) {
+                    abandonSession.run();
+                }
+            });
         });
     }
 
@@ -215,8 +228,12 @@ public final class Shutdown {
     }
 
     private void closeOnceReleased() {
+        Mono<Void> unwatched = Mono.defer(() -> {
+            onlyUnwatchedLeases = true;
+            return leasesAtExit.start().doOnTerminate(() -> onlyUnwatchedLeases = false);
+        });
         leases.start()
-                .and(exiting ? leasesAtExit.start() : Mono.empty())
+                .then(exiting ? unwatched : Mono.empty())
                 .doOnTerminate(() -> released = true)
                 .subscribe(null, null, closeSession);
         workStopped.tryEmitEmpty();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
@@ -18,9 +19,13 @@ import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.KeeperException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** A lock is not granted again while a holder that takes no precautions has it. */
+@Tag("slow")
 class NoSecondHolderTest {
     /** How long an exit waits for the release, which does not come. */
     private static final Duration BRIEF_EXIT = Duration.ofMillis(500);
@@ -38,17 +43,29 @@ class NoSecondHolderTest {
     }
 
     @Test
-    void anExitKeepsTheLockOfAnUnreleasedLease() {
-        FluxkeeperClient client = ensemble.client();
-        Lease lease =
-                DistributedLock.of(LockSpec.exclusive("/exit")).acquire(client).block(SOON);
+    void anExitLeavesTheLockOfAnUnreleasedLeaseToExpire() {
+        FluxkeeperClient client = ensemble.client(options -> options.sessionTimeout(Duration.ofSeconds(10)));
+        DistributedLock.of(LockSpec.exclusive("/exit")).acquire(client).block(SOON);
 
         assertThat(ClientInternals.shutdown(client).closeAtExit(BRIEF_EXIT).block(SOON))
+                .as("whether the session was closed")
                 .isFalse();
-        assertThat(ensemble.children("/exit")).hasSize(1);
 
-        lease.release().block(SOON);
-        await().until(() -> client.sessionStates().blockFirst(SOON).isLast());
+        await("the expiry of the session")
+                .until(() -> ensemble.children("/exit").isEmpty());
+    }
+
+    @Test
+    void anExitFreesTheLockOfWorkThatHasStopped() {
+        FluxkeeperClient client = ensemble.client();
+        Sinks.Empty<Void> running = Sinks.empty();
+        DistributedLock.of(LockSpec.exclusive("/led"))
+                .using(client, _ -> Mono.fromRunnable(running::tryEmitEmpty).then(Mono.never()))
+                .onErrorComplete(ClientClosedException.class)
+                .subscribe();
+        running.asMono().block(SOON);
+
+        assertThat(ClientInternals.shutdown(client).closeAtExit(SOON).block()).isTrue();
     }
 
     @Test

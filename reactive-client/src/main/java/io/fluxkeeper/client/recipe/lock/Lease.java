@@ -117,6 +117,7 @@ public final class Lease implements AutoCloseable {
             @Nullable HeldLocks outer,
             WorkScope.AtShutdown atShutdown) {
         monitored = true;
+        exitGuard.dispose(); // the scope keeps the session for as long as the work runs
         return scope.run(
                 () -> Flux.<T>from(OverrunDetector.nonNull(work.apply(grant.fence)))
                         .contextWrite(context -> HeldLocks.add(context, grant, outer)),
