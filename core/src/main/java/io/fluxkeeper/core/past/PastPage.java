@@ -237,7 +237,10 @@ record PastPage(
                                 Math.max(then.aversion(), versions.highestAversion),
                                 survivor == null ? new Zxid(versions.lastZxid) : null,
                                 now != null && hasIncreased(then, now),
-                                survivor == null && versions.lastIsExpiry));
+                                survivor == null && versions.lastIsExpiry,
+                                Objects.equals(versions.commonAcl, then.acl())
+                                        ? null
+                                        : shown(versions.commonAcl, admin)));
     }
 
     /** The planner sees only the old ACL and this one, so an ancestor's must not hide what the znode revoked before its delete. */

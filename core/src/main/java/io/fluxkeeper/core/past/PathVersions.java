@@ -4,7 +4,9 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.undo.UndoRecords;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.PackedAcl;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What the records after a {@link Cut} say about one path. They may arrive in any order. */
@@ -22,6 +24,9 @@ final class PathVersions {
 
     /** Whether the ACL of every record gives the client the ADMIN permission. */
     boolean admin = true;
+
+    /** The permissions that the ACL of every record grants; null if all are open. */
+    @Nullable List<Acl> commonAcl;
 
     long lastZxid;
 
@@ -51,6 +56,10 @@ final class PathVersions {
         readable &= reader.may(Acl.READ, znode);
         admin &= reader.may(Acl.ADMIN, znode);
         everReadable |= reader.may(Acl.READ, znode);
+        List<Acl> acl = znode.acl();
+        if (acl != null) {
+            commonAcl = commonAcl == null ? acl : Acls.common(commonAcl, acl);
+        }
         if (znode.creates() != 0) {
             acls = acls == null ? new FormerAcls() : acls;
             acls.add(znode.acl(), record.replaced().zxid());
@@ -94,7 +103,11 @@ final class PathVersions {
 
     /** The approximate heap size. */
     long bytes() {
-        return BYTES + (acls == null ? 0 : acls.bytes()) + bytesOf(first) + (lastZxid == firstZxid ? 0 : bytesOf(last));
+        return BYTES
+                + PackedAcl.encodedBytes(commonAcl)
+                + (acls == null ? 0 : acls.bytes())
+                + bytesOf(first)
+                + (lastZxid == firstZxid ? 0 : bytesOf(last));
     }
 
     private static long bytesOf(@Nullable Znode znode) {

@@ -37,15 +37,17 @@ public record PastEntry(
      * @param deleted the transaction that deleted it; null if it still exists
      * @param increased whether its data is a number, and the current data is a higher one
      * @param expired whether it was deleted because its TTL had run out
+     * @param acl the permissions that all replaced and deleted znodes at this path have granted; null unless it differs from that of {@code then}
      */
     public record Since(
             int version,
             int aversion,
             @Nullable Zxid deleted,
             boolean increased,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean expired) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean expired,
+            @Nullable List<Acl> acl) {
         public Since(int version, int aversion, @Nullable Zxid deleted, boolean increased) {
-            this(version, aversion, deleted, increased, false);
+            this(version, aversion, deleted, increased, false, null);
         }
     }
 

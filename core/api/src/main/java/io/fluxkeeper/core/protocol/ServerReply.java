@@ -283,7 +283,8 @@ public sealed interface ServerReply {
                     + entry.path().value().length()
                     + bytesOf(entry.then())
                     + bytesOf(entry.now())
-                    + bytesOfAcl(entry.lastAcl());
+                    + bytesOfAcl(entry.lastAcl())
+                    + bytesOfAcl(entry.since() == null ? null : entry.since().acl());
         }
 
         private static long bytesOf(@Nullable PastZnode znode) {

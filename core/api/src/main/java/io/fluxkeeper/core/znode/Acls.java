@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the ACLs that clients send, and expands the {@code auth} scheme in them. */
@@ -13,6 +14,9 @@ public final class Acls {
      * client's authenticated identities.
      */
     public static final String AUTH = "auth";
+
+    /** Grants nothing. An empty list would be open to all. */
+    public static final List<Acl> NOBODY = List.of(new Acl(0, Identity.ANYONE));
 
     private static final String DIGEST = "digest";
 
@@ -37,6 +41,21 @@ public final class Acls {
             }
         }
         return permissions;
+    }
+
+    /** Returns an ACL with the permissions that both grant. */
+    public static List<Acl> common(List<Acl> one, List<Acl> other) {
+        if (one.equals(other)) {
+            return one;
+        }
+        int toEverybody = granted(one, Identity.ANYONE) & granted(other, Identity.ANYONE);
+        List<Acl> both = Stream.concat(one.stream(), other.stream())
+                .map(Acl::identity)
+                .distinct()
+                .map(who -> new Acl(granted(one, who) & granted(other, who), who))
+                .filter(entry -> entry.permissions() != (entry.identity().equals(Identity.ANYONE) ? 0 : toEverybody))
+                .toList();
+        return both.isEmpty() ? NOBODY : both;
     }
 
     /** Whether the service has hidden password hashes in this ACL, so that a copy of it would lock their owners out. */

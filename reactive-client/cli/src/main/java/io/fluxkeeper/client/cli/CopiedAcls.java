@@ -39,8 +39,6 @@ final class CopiedAcls {
     static final String DENIED_HINT =
             "the copied ACLs also apply to you; authenticate as their owner or as an operator, or pass --no-acl";
 
-    static final List<Acl> NOBODY = List.of(new Acl(0, Identity.ANYONE));
-
     private final Options options;
     private final FluxkeeperClient target;
     private final Set<Identity> knownUsers = new HashSet<>();
@@ -67,12 +65,12 @@ final class CopiedAcls {
                     "the ACL of " + znode + " lacks its password hashes; read it with the ADMIN permission,"
                             + " or pass --no-acl to give the copy the ACL of its new parent");
         }
-        if (!options.exact && source.equals(NOBODY)) {
+        if (!options.exact && source.stream().noneMatch(entry -> (entry.permissions() & Acl.READ) != 0)) {
             throw Failures.refused(
                     ErrorCode.NO_AUTH,
                     znode,
                     "only operators could read the copy of " + znode
-                            + ", because its ACL grants nothing, or has changed since;"
+                            + ", because nobody else has been able to read it all along;"
                             + " pass --acl to accept that, or copy it into a closed directory with --no-acl");
         }
         int toEverybody = Acls.granted(source, Identity.ANYONE);
@@ -87,7 +85,7 @@ final class CopiedAcls {
                     .filter(entry -> entry.permissions() != 0)
                     .distinct()
                     .toList();
-            return narrowed.isEmpty() ? NOBODY : narrowed;
+            return narrowed.isEmpty() ? Acls.NOBODY : narrowed;
         }
         if (toEverybody == Acl.ALL && nullIsAsClosed) {
             return null;

@@ -287,11 +287,28 @@ class AclCommandsTest {
         ok(operator + "set /reopened harmless");
         ok(operator + "setacl /reopened " + OPEN);
 
-        assertThat(refused(operator + "cp --at " + then + " /reopened /reopened-copy"))
-                .contains("--no-acl");
+        ok(operator + "cp --at " + then + " /reopened /reopened-copy");
+        assertThat(acl("/reopened-copy")).isEqualTo("user:bert:cdrwa");
         assertThat(ok(operator + "export --at " + then + " /reopened"))
                 .contains("leaked")
                 .doesNotContain(OPEN);
+    }
+
+    @Test
+    void aValueThatWasUndeletedAndThenClosedIsNotCopiedAsOpen() {
+        String then = Long.toString(
+                admin.at("/undeleted").put("old").block(SOON).mzxid().value());
+        ok("delete /undeleted");
+        ok("revert --undelete --yes /undeleted");
+        ok(operator + "setacl /undeleted user:bert:cdrwa");
+        ok(operator + "delete /undeleted");
+
+        ok(operator + "cp --at " + then + " /undeleted /undeleted-copy");
+        assertThat(acl("/undeleted-copy")).isEqualTo("user:bert:cdrwa");
+
+        ok(operator + "create --acl ip:10.0.0.1:cdrwa /undeleted");
+        assertThat(refused(operator + "cp --at " + then + " /undeleted /unreadable"))
+                .contains("only operators could read");
     }
 
     @Test
