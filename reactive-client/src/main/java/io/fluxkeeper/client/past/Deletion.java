@@ -5,10 +5,8 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.ServerReply;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -52,7 +50,7 @@ public record Deletion(Zxid first, Zxid last, boolean truncated) {
         List<PastEvent> candidates = candidates(timeline);
         return candidates.stream()
                 .findFirst()
-                .filter(only -> candidates.size() == 1 && otherStarts(only).isEmpty());
+                .filter(only -> candidates.size() == 1 && only.possibleStarts().isEmpty());
     }
 
     /** Returns the deletion of the root, or else the latest, and the others that may just as well be meant, newest first. */
@@ -65,16 +63,6 @@ public record Deletion(Zxid first, Zxid last, boolean truncated) {
                 .or(() -> deletions.stream().findFirst())
                 .stream()
                 .flatMap(chosen -> deletions.stream().filter(other -> other.equals(chosen) || rivals(other, chosen)))
-                .toList();
-    }
-
-    /** Returns the other transactions with which the accident may have begun, latest first. */
-    public static List<Zxid> otherStarts(PastEvent event) {
-        return Stream.concat(
-                        Stream.ofNullable(event.earliest()),
-                        Stream.ofNullable(event.otherStarts()).flatMap(List::stream))
-                .distinct()
-                .sorted(Comparator.reverseOrder())
                 .toList();
     }
 

@@ -38,7 +38,7 @@ public record DeletionPage(LocalPast past) implements AdminEndpoint {
 
     private static AdminResponse response(ZnodePath path, PastEvent event) {
         String range = Deletion.of(event).toString();
-        List<String> others = Deletion.otherStarts(event).stream()
+        List<String> others = event.possibleStarts().stream()
                 .map(start -> start + "-" + event.last())
                 .toList();
         if (others.isEmpty()) {

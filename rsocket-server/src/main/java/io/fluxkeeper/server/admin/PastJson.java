@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.admin;
 
-import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastEvent;
@@ -70,7 +69,7 @@ final class PastJson {
 
     /** The range of a deletion with the earlier ones that may belong to it; null if there are none. */
     static @Nullable String extendedRange(PastEvent event) {
-        return Deletion.otherStarts(event).reversed().stream()
+        return event.possibleStarts().reversed().stream()
                 .filter(event.first()::isAfter)
                 .map(start -> start + "-" + event.last())
                 .findFirst()

@@ -35,6 +35,7 @@ class NoSecondHolderTest {
     @BeforeAll
     static void start() {
         ensemble = new SinglePeerEnsemble();
+        ensemble.client(); // lists the children, also when the tests' clients have closed
     }
 
     @AfterAll

@@ -124,7 +124,7 @@ class UndoBesideProgramsTest {
             assertThat(run(1, "delete -r /warned")).contains("may be permanent", "undoBytesMax", "--yes");
             run(0, "delete -r --yes /warned");
         } finally {
-            admin.changeSettings(Map.of("undoBytesMax", 128L << 20)).block(SOON);
+            admin.changeSettings(Map.of("undoBytesMax", 0L)).block(SOON);
         }
     }
 

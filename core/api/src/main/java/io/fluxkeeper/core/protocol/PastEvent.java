@@ -3,7 +3,9 @@ package io.fluxkeeper.core.protocol;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +91,16 @@ public record PastEvent(
                 session,
                 steady,
                 otherStarts);
+    }
+
+    /** Returns the other transactions with which the accident may have begun, latest first. */
+    public List<Zxid> possibleStarts() {
+        return Stream.concat(
+                        Stream.ofNullable(earliest),
+                        Stream.ofNullable(otherStarts).flatMap(List::stream))
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .toList();
     }
 
     /** The point just before the event. */

@@ -22,7 +22,7 @@ final class DeletionChoices {
                     + (event.path() == null ? "" : " at " + event.path())
                     + (event.by() == null ? "" : " by " + event.by());
             choices.put(Deletion.of(event), "to undo " + what);
-            for (Zxid start : Deletion.otherStarts(event)) {
+            for (Zxid start : event.possibleStarts()) {
                 choices.put(
                         new Deletion(start, event.last(), false),
                         start.isAfter(event.first())

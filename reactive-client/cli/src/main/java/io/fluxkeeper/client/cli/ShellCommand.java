@@ -151,13 +151,13 @@ final class ShellCommand extends ServiceCommand {
                 code = parsers.run(words);
                 console.out().flush();
             }
+            if (console.ending().get()) {
+                return Cli.INTERRUPTED; // the rest of the script must not run
+            }
             firstError = firstError == Cli.OK ? code : firstError;
             if (stopOnError && code != Cli.OK) {
                 console.printError("stopped at line " + lines.number());
                 return code;
-            }
-            if (console.ending().get()) {
-                return Cli.INTERRUPTED; // the rest of the script must not run
             }
         }
         return keepGoing ? firstError : code;

@@ -847,7 +847,7 @@ class CommandsIT {
         AtomicBoolean ending = new AtomicBoolean();
         try (PipedOutputStream typed = new PipedOutputStream()) {
             FutureTask<Integer> shell = shell(new PipedInputStream(typed), ending);
-            typed.write("stat /a\n".getBytes(StandardCharsets.UTF_8));
+            typed.write("set +e\nstat /a\n".getBytes(StandardCharsets.UTF_8));
             typed.flush();
             await().until(() -> !peer.received(ClientRequest.Exists.class).isEmpty());
 
