@@ -52,6 +52,7 @@ final class AdminFloods {
         rows.add(row("/revert", false, "POST ?code=0&path=/flood&at=1:2").on(90));
         rows.add(row("/past", true, "DELETE ?path=" + LONG_PATH.substring(0, 2_000)));
         rows.add(row("/revert", true, "GET ?path=/flood&at=" + PRESENT).on(90));
+        rows.add(row("/move", false, "POST ?to=/no/parent&path=" + BIG).on(90));
         rows.add(row("/deletion", false, "GET ?path=" + WIDE).on(90));
         rows.add(row("/children", true, "GET ?path=" + WIDE));
         rows.add(row("/count", true, "GET ?path=/"));
