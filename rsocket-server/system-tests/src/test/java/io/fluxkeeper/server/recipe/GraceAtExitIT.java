@@ -40,7 +40,11 @@ class GraceAtExitIT {
                     .closeOnExit()
                     .connect()
                     .block();
-            LOCK.acquire(client).block();
+            CompletableFuture<Void> held = new CompletableFuture<>();
+            LOCK.using(client, _ -> Mono.never().doFirst(() -> held.complete(null)))
+                    .onErrorComplete()
+                    .subscribe();
+            held.join();
             CompletableFuture<Void> begun = new CompletableFuture<>();
             QUEUE.process(
                             client,
