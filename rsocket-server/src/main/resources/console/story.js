@@ -48,9 +48,9 @@ export async function describe(path, at, isDeletion) {
 }
 
 function earlierDeletes([chosen, ...earlier]) {
-  if (chosen.extended) {
-    return ["this deletion may have begun earlier, and only its last part is restored; the timeline also offers the earlier deletes"];
-  }
   const missing = earlier.reduce((sum, event) => sum + event.missing, 0);
-  return missing === 0 ? [] : [`this leaves out ${counted(missing, "znode")} deleted earlier, which the timeline also offers`];
+  return [
+    chosen.extended && "this deletion may have begun earlier, and only its last part is restored; the timeline also offers the earlier deletes",
+    missing > 0 && `this leaves out ${counted(missing, "znode")} deleted earlier, which the timeline also offers`,
+  ].filter(Boolean);
 }
