@@ -87,7 +87,8 @@ final class EnsembleChecks {
 
     /**
      * Judges the checks while ZooKeeper serves. There is no verdict without a quorum, which the operator's stop also ends, or while
-     * a peer restarts, since a take-over must survive that.
+     * a peer restarts, since a take-over must survive that. A check that cannot be made changes no verdict either: it keeps the
+     * peers from becoming ready, but a server that is being stopped cannot answer it.
      */
     Verdict verdictOr(Verdict last) {
         if (all.stream()
@@ -98,7 +99,9 @@ final class EnsembleChecks {
         if (!showsLoad() || isPending()) {
             return last;
         }
-        return problem().isEmpty() ? Verdict.READY : Verdict.CALLED_OFF;
+        return problem()
+                .map(check -> check.failed() ? Verdict.CALLED_OFF : last)
+                .orElse(Verdict.READY);
     }
 
     private Check peers() {

@@ -113,25 +113,35 @@ class ReadinessTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aLaterCheckThatDoesNotPassCallsTheTakeOverOff(boolean fails) throws IOException {
+    @Test
+    void aLaterCheckThatFailsCallsTheTakeOverOff() throws IOException {
         try (FakeSite site = new FakeSite(directory, 3)) {
             site.text(1).set(ConfigKey.CONNECTIONS_MAX, "10");
             site.standBy();
             site.awaitStatus(READY);
-            if (fails) {
-                site.server(2).connections = 11;
-            } else {
-                site.server(2).version = "custom";
-            }
-            site.awaitStatus(fails ? "not ready: peers [1] cannot hold" : "not checked: [peers, version]");
-            assertThat(site.status(1)).contains("not ready").doesNotContain("still starts");
+            site.server(2).connections = 11;
+            site.awaitStatus("not ready: peers [1] cannot hold");
+            assertThat(site.status(1)).doesNotContain("still starts");
 
             site.stopServers();
 
             site.awaitStatus(CALLED_OFF);
             assertNobodyFencesAfterTheStop(site);
+        }
+    }
+
+    /** A server that is being stopped answers some questions, and not the next. */
+    @Test
+    void aLaterCheckThatCannotBeMadeLeavesTheTakeOverOn() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            List<Future<ServerConfig>> peers = site.standBy();
+            site.awaitStatus(READY);
+            site.server(2).version = "custom";
+            site.awaitStatus("not ready", "not checked: [", "still starts the take-over");
+
+            site.stopServers();
+
+            peers.forEach(peer -> assertThat(peer).succeedsWithin(SOON));
         }
     }
 
